@@ -58,9 +58,9 @@ function getKnownUrls(observed: ObservedCluster | undefined, { name, current, me
 /** Members that the kubelet starts instead of a service, or the other way round: they look like another etcd beside lost data. */
 export const checkRuntime: Check = ({ hosts, token }) => {
   const found = hosts.filter(({ name, layout, foreign, isOurs, newcomer }) =>
-    foreign.some((process) => {
-      const settings = { ...process.environment, ...parseFlagVariables(process.argv) };
-      const isPod = getServiceName(process) === undefined;
+    foreign.some((other) => {
+      const settings = { ...other.environment, ...parseFlagVariables(other.argv) };
+      const isPod = getServiceName(other) === undefined;
       const isMember = settings.ETCD_NAME === name && settings.ETCD_INITIAL_CLUSTER_TOKEN === token;
       return isMember && !isOurs && !newcomer && isPod !== (layout.kind === 'static-pod');
     }),
