@@ -183,7 +183,9 @@ function planController(cluster: ClusterView, requests: RequestPlan | undefined)
     title:
       missing.length > 1
         ? t`make two CAs${below}: one for clients and servers, one for peers`
-        : t`make a CA${missing[0] === 'peer' ? ' for peers' : ''}${below}`,
+        : missing[0] === 'peer'
+          ? t`make a CA for peers${below}`
+          : t`make a CA${below}`,
     why: t`${input.profile.name} has none yet; ${missing.length > 1 ? t`their keys stay` : t`its key stays`} on this machine.${below && t` Members trust nothing else: a certificate that the CA above signs by itself is refused.`}`,
   });
   return [...mint, ...rest];

@@ -2,6 +2,7 @@
 
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { findListed } from '../etcd/members.ts';
 import { formatMoment } from '../etcd/snapshot-file.ts';
 import type { ControllerState, UnfinishedOperation } from './controller-state.ts';
 import { type PreflightFinding, stop, warn } from './finding.ts';
@@ -57,6 +58,22 @@ export const checkUnfinishedOperations: Check = ({ input: { state, allowed } }) 
           remedy: [t`Go on with it:`, each.command],
         }),
       );
+
+/** Only the cluster knows of a member whose joining was interrupted on another computer, or by a version that kept no record of it. */
+export const checkLearners: Check = ({ input: { state, allowed, observed }, hosts, profileArg }) => {
+  if (allowed.interrupts) return [];
+  const recorded = state.operations?.flatMap(({ members }) => members) ?? [];
+  const learners = observed?.members.filter(({ isLearner }) => isLearner) ?? [];
+  return hosts
+    .filter(({ name, member }) => !recorded.includes(name) && findListed(learners, member) !== undefined)
+    .map(({ name }) =>
+      warn('member-without-vote', [name], {
+        what: t`${name} has not finished joining: it has no vote.`,
+        why: t`It is a learner, and cannot make up for a member that fails. A replay does not change that.`,
+        remedy: [t`Go on with it:`, `etcd-wizard member add ${profileArg} ${name}`],
+      }),
+    );
+};
 
 /**
  * Half of a change of members looks like a profile, a host or a cluster that is wrong. Advice for these would undo it, or do harm, so that

@@ -1,5 +1,6 @@
 /** Plans after a run that was killed in the middle of an operation. */
 import { describe, expect, it } from 'vitest';
+import { formatMoment } from '../../src/etcd/snapshot-file.ts';
 import { continueChange } from '../../src/operations/members/operation.ts';
 import type { UnfinishedOperation } from '../../src/plan/controller-state.ts';
 import { planCluster } from '../../src/plan/plan.ts';
@@ -35,7 +36,11 @@ describe('after an interrupted operation the plan', () => {
     const { actions, findings } = planCluster(world.input);
     expect(actions).toEqual([]);
     expect(brief(findings)).toBe('stop members-unfinished pi3');
-    expect(findings[0]?.remedy).toEqual(['Go on with it:', command]);
+    expect(findings[0]).toMatchObject({
+      what: 'A change of members was not finished: pi3.',
+      why: `It was begun ${formatMoment(new Date(NOW))}, and interrupted.`,
+      remedy: ['Go on with it:', command],
+    });
   });
 
   it('warns where nothing else is wrong, as for a member that has no vote yet', () => {
@@ -48,6 +53,33 @@ describe('after an interrupted operation the plan', () => {
     const world = halfReplaced();
     world.input.state.operations = [upgrade];
     expect(brief(planCluster(world.input).findings)).toMatch(/stop peer-address-changed.*warn upgrade-unfinished/);
+  });
+});
+
+describe('a member without a vote', () => {
+  function withLearner(name: string) {
+    const { input } = healthyWorld();
+    Object.assign(input.observed?.members.find((each) => each.name === 'pi3') ?? {}, { isLearner: true, name });
+    return input;
+  }
+
+  it.each([
+    ['that runs', 'pi3'],
+    ['that has never reached the others', ''],
+  ])('%s is named although nothing was recorded of its joining', (_, name) => {
+    const { findings } = planCluster(withLearner(name));
+    expect(brief(findings)).toBe('warn member-without-vote pi3');
+    expect(findings[0]).toMatchObject({
+      what: 'pi3 has not finished joining: it has no vote.',
+      remedy: ['Go on with it:', 'etcd-wizard member add homelab pi3'],
+    });
+  });
+
+  it('is named once where its joining was recorded, and not by the run that goes on with it', () => {
+    const input = withLearner('pi3');
+    expect(planCluster({ ...input, allowed: { interrupts: true, joining: 'pi3' } }).findings).toEqual([]);
+    input.state.operations = [replacement];
+    expect(brief(planCluster(input).findings)).toBe('warn members-unfinished pi3');
   });
 });
 

@@ -9,6 +9,7 @@ import { checkHostRenewals } from '../host-renewal.ts';
 import { checkHostSnapshots, checkRestoreTools } from '../host-snapshots.ts';
 import { checkRotation } from '../rotation-phases.ts';
 import {
+  checkLearners,
   checkUnfinishedOperations,
   checkUnfinishedRemoval,
   checkUnfinishedRestore,
@@ -92,6 +93,7 @@ const CHECKS: readonly Check[] = [
   checkUnfinishedRestore,
   checkUnfinishedRemoval,
   checkUnfinishedOperations,
+  checkLearners,
   checkLogs,
   checkOtherClusters,
   checkRunningClusters,
