@@ -14,6 +14,8 @@ export interface ControllerOptions {
 export interface CliOptions extends RunOptions {
   /** Added to the controller's environment. */
   env?: Record<string, string>;
+  /** The `cli.js` of another version than the present build. */
+  cli?: string;
 }
 
 /** Fields of a profile that differ from {@link Controller.profile}'s; `undefined` leaves one out. */
@@ -83,12 +85,12 @@ export class Controller {
 
   /** Runs `etcd-wizard ARGS…`; five minutes at most unless said otherwise. */
   run(args: readonly string[], options: CliOptions = {}): Promise<Result> {
-    return this.exec(process.execPath, [CLI, ...args], { timeoutMs: 300_000, ...options });
+    return this.exec(process.execPath, [options.cli ?? CLI, ...args], { timeoutMs: 300_000, ...options });
   }
 
   /** Starts `etcd-wizard ARGS…` and leaves it running; its process id is the program's own, so signals reach it. */
   start(args: readonly string[], options: CliOptions = {}): Running {
-    return start(...this.command(process.execPath, [CLI, ...args]), {
+    return start(...this.command(process.execPath, [options.cli ?? CLI, ...args]), {
       cwd: this.home,
       timeoutMs: 300_000,
       ...options,

@@ -8,6 +8,7 @@ import { fullDisk, noInodes } from './disks.ts';
 import { fillDisk } from './faults.ts';
 import type { Host } from './host.ts';
 import { aptRepository } from './image.ts';
+import { expectNamed, runUntil } from './interruption.ts';
 import { Lab } from './lab.ts';
 import { expectComesBack } from './reboot.ts';
 
@@ -207,6 +208,9 @@ describe('replay of two hosts with different Debian releases and DNS names', () 
     await lab.host(0).sh('rm -rf /var/lib/apt/lists/* && apt-get -qq update');
     const countStops = async () => (await lab.host(0).journal('etcd')).match(/^Stopping /gm)?.length ?? 0;
     const before = await countStops();
+    const killed = await runUntil(lab.controller, ['upgrade', profile, '--yes', '--json'], 1, 'SIGKILL');
+    expect(killed, killed.stdout).toMatchObject({ sent: true });
+    await expectNamed(lab, profile, `upgrade ${profile}`);
     const upgrade = await lab.run(['upgrade', profile, '--yes']);
     expect(upgrade, upgrade.stdout + upgrade.stderr).toMatchObject({ code: 0 });
     // The package itself would restart it, too, and wait for that.

@@ -1,6 +1,7 @@
 /** Ends a running replay at a chosen event, and tells what state it left. */
+import { expect } from 'vitest';
 import type { Result } from '../setup/process.ts';
-import type { Controller } from './controller.ts';
+import type { CliOptions, Controller } from './controller.ts';
 import type { Host } from './host.ts';
 import type { Lab } from './lab.ts';
 
@@ -53,8 +54,9 @@ export async function runUntil(
   args: readonly string[],
   n: number,
   signal: NodeJS.Signals,
+  options: CliOptions = {},
 ): Promise<Result & { sent: boolean }> {
-  const running = controller.start(args);
+  const running = controller.start(args, options);
   let sent = false;
   let seen = 0;
   let rest = '';
@@ -68,6 +70,17 @@ export async function runUntil(
     }
   });
   return { ...(await running.done), sent };
+}
+
+/** `plan` and `health` name the command that goes on with an unfinished operation. */
+export async function expectNamed(lab: Lab, profile: string, command: string): Promise<void> {
+  for (const args of [
+    ['plan', profile],
+    ['health', profile, '--once'],
+  ]) {
+    const { stdout, stderr } = await lab.run(args);
+    expect(stdout + stderr, args[0]).toContain(`etcd-wizard ${command}`);
+  }
 }
 
 /** Everything of a member that must be the same however its host came to it: paths, types, modes, owners, settings. */

@@ -1,7 +1,7 @@
 /** Members that join, leave and are replaced on real hosts, while somebody writes all the time. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Result } from '../setup/process.ts';
-import { actionsOf, runUntil } from './interruption.ts';
+import { actionsOf, expectNamed, runUntil } from './interruption.ts';
 import { Lab } from './lab.ts';
 import { expectComesBack } from './reboot.ts';
 import { askEtcd, whileWriting as whileWritingIn } from './while-writing.ts';
@@ -115,11 +115,24 @@ describe('members of a running cluster', () => {
     for (const n of process.env.LAB_EVERY_STEP === '1' ? all : all.slice(-5).filter((each) => each % 2 === 1)) {
       expect(await member('remove', 'homelab', 'pi4')).toMatchObject({ code: 0 });
       const ended = await runUntil(lab.controller, args, n, n % 2 === 0 ? 'SIGINT' : 'SIGKILL');
-      const plan = await lab.run(['plan', 'homelab']);
-      expect(plan.stdout, `after event ${n}`).toContain('etcd-wizard member add homelab pi4 --address 10.77.0.14');
+      await expectNamed(lab, 'homelab', 'member add homelab pi4 --address 10.77.0.14');
       const next = await lab.run(args);
       expect(next, `after event ${n}:\n${ended.stdout}\n${next.stdout}`).toMatchObject({ code: 0 });
       await expectWell(['pi1', 'pi3', 'pi4']);
     }
   }, 900_000);
+
+  it('takes down the former host of a member whose replacement was killed, although the profile has forgotten it', async () => {
+    const command = 'member replace homelab pi4 --address 10.77.0.12';
+    const args = [...command.split(' '), '--yes', '--json'];
+    expect(await runUntil(lab.controller, args, 1, 'SIGKILL')).toMatchObject({ sent: true });
+    expect((await lab.run(['profile', 'show', 'homelab'])).stdout).not.toContain('10.77.0.14');
+    expect(await lab.host(3).exists('/etc/etcd/etcd.conf')).toBe(true);
+    await expectNamed(lab, 'homelab', command);
+    const next = await lab.run(args);
+    expect(next, next.stdout).toMatchObject({ code: 0 });
+    await expectWell(['pi1', 'pi3', 'pi4']);
+    expect(await lab.host(3).exists('/etc/etcd/etcd.conf')).toBe(false);
+    expect(await lab.host(3).sh('systemctl is-active etcd || true')).toBe('inactive\n');
+  }, 300_000);
 });
