@@ -17,6 +17,7 @@ export function readReport(file, status) {
 /** Why tests of a file were skipped. */
 function skipReason(file, missingTools) {
   if (file.includes('lab/arm64')) return arm64Obstacle();
+  if (file.includes('lab/released-changes')) return 'they build released versions from the history of git';
   if (file.includes('doctor/faults-') && process.env.ETCD_WIZARD_TEST_FAULTS !== 'all')
     return 'they take ten minutes; to run them: ETCD_WIZARD_TEST_FAULTS=all npm test -- --system faults';
   return missingTools.length > 0 ? `perhaps because ${missingTools.join(', ')} is missing` : undefined;
