@@ -1,112 +1,74 @@
-// `npm run mutants [-- TEST_PATH… --files REGEX --count N --seed N]`: makes small changes at random lines of the source, one at a time, and
-// lists those that no quick test notices. The source files stay as they are.
-import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+// `npm run mutants [-- --system --lab TEST_PATH… --files REGEX --count N --seed N]`: makes small changes at random lines of the source, and
+// lists those that no test notices. It works in copies of the project.
+import { execFileSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { listChanges } from './mutants/changes.mjs';
-import { isolation } from './test/isolate.mjs';
+import { buildSwitches, copyProject, runTests } from './mutants/copy.mjs';
+import { drawSample } from './mutants/sample.mjs';
+import { search } from './mutants/search.mjs';
+import { PARTS } from './test/parts.mjs';
+import { prepare } from './test/prepare.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const folder = join(root, '.cache/mutants');
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
+    system: { type: 'boolean' },
+    lab: { type: 'boolean' },
     files: { type: 'string', default: '' },
     count: { type: 'string', default: '60' },
     seed: { type: 'string', default: String(Date.now() % 1_000_000) },
   },
 });
+const parts = PARTS.filter(({ name }) => name === 'quick' || values[name]);
 
-/** Mulberry32: the same changes for the same seed. */
-let state = Number(values.seed);
-function random() {
-  state = (state + 0x6d2b79f5) | 0;
-  let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-  mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-  return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-}
-const pick = (list) => list[Math.floor(random() * list.length)];
-
-/** The compiler notices some changes: only the others count. One change a file, so that its errors tell which. */
-function dropInvalid(changes, sources) {
-  const copy = join(folder, 'copy');
-  rmSync(copy, { recursive: true, force: true });
-  mkdirSync(copy, { recursive: true });
-  for (const name of ['src', 'components', 'package.json', 'languages'])
-    cpSync(join(root, name), join(copy, name), { recursive: true });
-  symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
-  const config = JSON.parse(readFileSync(join(root, 'tsconfig.json'), 'utf8'));
-  writeFileSync(join(copy, 'tsconfig.json'), JSON.stringify({ ...config, include: ['src', 'components'] }));
-  for (const { path, start, end, text = '' } of changes) {
-    const source = sources.get(path);
-    writeFileSync(join(copy, path), source.slice(0, start) + text + source.slice(end));
-  }
-  const compiler = join(root, 'node_modules/typescript/bin/tsc');
-  const { stdout } = spawnSync(process.execPath, [compiler, '--pretty', 'false'], { cwd: copy, encoding: 'utf8' });
-  rmSync(copy, { recursive: true });
-  const invalid = new Set([...stdout.matchAll(/^([^\s(]+)\(\d+,\d+\): error/gm)].map(([, path]) => path));
-  return changes.filter(({ path }) => !invalid.has(path));
+function listTests(copy, { vitest }) {
+  const args = ['node_modules/vitest/vitest.mjs', 'list', ...vitest, ...positionals, '--filesOnly', '--json'];
+  const listed = JSON.parse(execFileSync(process.execPath, args, { cwd: copy, encoding: 'utf8' }));
+  return listed.map(({ file }) => relative(copy, file)).sort();
 }
 
-function choose(count) {
-  const paths = ['src', 'components'].flatMap((top) =>
-    readdirSync(join(root, top), { recursive: true }).map((name) => `${top}/${name}`),
-  );
-  const sources = new Map(
-    paths
-      .filter((path) => /(?<!\.d)\.tsx?$/.test(path) && new RegExp(values.files).test(path))
-      .sort()
-      .map((path) => [path, readFileSync(join(root, path), 'utf8')]),
-  );
-  const lines = new Map();
-  for (const [path, source] of sources)
-    for (const change of listChanges(path, source)) {
-      const place = `${path}:${change.line}`;
-      lines.set(place, [...(lines.get(place) ?? []), { ...change, path, place }]);
-    }
-  const chosen = [];
-  while (chosen.length < count && lines.size > 0) {
-    const byFile = new Map();
-    for (let tries = 2 * (count - chosen.length) + 10; tries > 0 && lines.size > 0; tries -= 1) {
-      const place = pick([...lines.keys()]);
-      const change = pick(lines.get(place));
-      if (byFile.has(change.path)) continue;
-      lines.delete(place);
-      byFile.set(change.path, change);
-    }
-    chosen.push(...dropInvalid([...byFile.values()], sources));
-  }
-  const fitting = chosen.slice(0, count).map((change, id) => ({ ...change, id: id + 1 }));
-  return { fitting, sources };
-}
-
-mkdirSync(folder, { recursive: true });
 console.log(`seed ${values.seed}`);
-const { fitting, sources } = choose(Number(values.count));
-const [list, noticed, reached] = ['changes.json', 'noticed', 'reached'].map((name) => join(folder, name));
-writeFileSync(list, JSON.stringify(fitting));
-for (const file of [noticed, reached]) rmSync(file, { force: true });
-const [command, ...args] = [...isolation(), process.execPath, join(root, 'node_modules/vitest/vitest.mjs'), 'run'];
-spawnSync(
-  command,
-  [...args, '--config=scripts/mutants/vitest.config.mjs', '--reporter=minimal', '--silent=true', ...positionals],
-  {
-    cwd: root,
-    stdio: ['ignore', 'inherit', 'inherit'],
-    env: { ...process.env, MUTANTS_CHANGES: list, MUTANTS_NOTICED: noticed, MUTANTS_REACHED: reached },
-  },
+const copies = Array.from({ length: availableParallelism() }, (_, at) =>
+  join(tmpdir(), `etcd-wizard-mutants-${process.pid}-${at}`),
 );
-const readRows = (file) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []);
-const found = new Set(readRows(noticed).map((row) => Number.parseInt(row, 10)));
-const left = fitting.filter(({ id }) => !found.has(id));
-for (const { id, place, path, start, end, text = 'left out' } of left) {
-  const tests = readRows(reached).flatMap((row) =>
-    row.split('\t')[0].split(',').includes(String(id)) ? [row.split('\t')[1]] : [],
-  );
-  console.log(
-    `\n${place}\n  ${sources.get(path).slice(start, end)}\n  → ${text}\n  differs in ${new Set(tests).size} test files`,
-  );
+process.on('SIGINT', () => process.exit(130));
+process.on('exit', () => {
+  for (const copy of copies) rmSync(copy, { recursive: true, force: true, maxRetries: 3 });
+});
+for (const copy of copies) copyProject(root, copy);
+const wanted = { files: new RegExp(values.files), count: Number(values.count), seed: Number(values.seed) };
+const sample = drawSample(copies[0], wanted);
+for (const copy of copies) buildSwitches(copy, sample);
+
+const describe = (id) => {
+  const { path, line, source, start, end, text = 'left out' } = sample[id - 1];
+  return `${path}:${line}\n  ${source.slice(start, end)}\n  → ${text}`;
+};
+const open = new Set(sample.map(({ id }) => id));
+/** By change: the files of tests that ran into it. */
+const reachedBy = new Map(sample.map(({ id }) => [id, []]));
+const totals = [];
+for (const part of parts) {
+  if (part.setup !== undefined) await prepare(part.setup);
+  const files = listTests(copies[0], part);
+  const work = async (copy) => {
+    for (let file = files.shift(); file !== undefined && open.size > 0; file = files.shift()) {
+      const report = (id, failure) => console.log(`noticed: ${describe(id)}\n  ${failure.split('\n')[0]}`);
+      const { failure, reached } = await search((ids) => runTests(copy, part, file, ids), open, report);
+      if (failure !== undefined) console.log(`not counted, since no single change explains it: ${file}\n  ${failure}`);
+      for (const id of reached) reachedBy.get(id).push(file);
+    }
+  };
+  await Promise.all(copies.map(work));
+  totals.push(`${sample.length - open.size} of ${sample.length} changes are noticed after the ${part.name} tests.`);
+  console.log(totals.at(-1));
 }
-console.log(`\n${found.size} of ${fitting.length} changes are noticed by quick tests.`);
+for (const id of open) {
+  const files = reachedBy.get(id);
+  console.log(`\nnot noticed: ${describe(id)}\n  reached by ${files.length} files ${files.slice(0, 3).join(' ')}`);
+}
+console.log(`\n${totals.join('\n')}`);

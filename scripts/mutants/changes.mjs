@@ -5,9 +5,6 @@ const OPPOSITES = { '===': '!==', '!==': '===', '<': '>=', '>=': '<', '>': '<=',
 /** Without them lists and texts stay whole, or in their order. */
 const METHODS = /^(?:filter|sort|toSorted|reverse|toReversed|trim|trimEnd|slice|toLowerCase)$/;
 const TESTS = /^(?:filter|some|every|find|findIndex|findLast)$/;
-/** Work that cannot be done a second time to compare its result. */
-const EFFECTS = /^(?:Await|Yield|Assignment|Update)Expression$/;
-const FUNCTIONS = /^(?:FunctionDeclaration|FunctionExpression|ArrowFunctionExpression)$/;
 
 const methodOf = ({ type, callee }) =>
   type === 'CallExpression' && callee.type === 'MemberExpression' && !callee.computed ? callee.property.name : '';
@@ -35,18 +32,15 @@ function changeOf(node, parent, show) {
 
 /**
  * @param {string} path @param {string} source
- * @returns {{ start: number, end: number, line: number, text: string, isRepeatable: boolean }[]} without `text` a statement is left out
+ * @returns {{ start: number, end: number, line: number, text?: string }[]} without `text` a statement is left out
  */
 export function listChanges(path, source) {
   const changes = [];
   const show = ({ start, end }) => source.slice(start, end);
-  const add = ({ start, end }, text, isRepeatable) =>
-    changes.push({ start, end, line: source.slice(0, start).split('\n').length, text, isRepeatable });
-  /** @returns whether the node has effects outside of functions in it */
-  const visit = (node, parent, isInFunction) => {
-    if (/^(?:TS(?!As|NonNull|Satisfies)|Import|Export(?:All|Specifier))/.test(node.type)) return false;
-    const inside = isInFunction || FUNCTIONS.test(node.type);
-    let hasEffects = EFFECTS.test(node.type);
+  const add = ({ start, end }, text) =>
+    changes.push({ start, end, line: source.slice(0, start).split('\n').length, text });
+  const visit = (node, parent) => {
+    if (/^(?:TS(?!As|NonNull|Satisfies)|Import|Export(?:All|Specifier))/.test(node.type)) return;
     for (const key of visitorKeys[node.type] ?? []) {
       if (/^(?:typeAnnotation|typeArguments|typeParameters|returnType)$/.test(key)) continue;
       for (const child of [node[key]].flat()) {
@@ -56,34 +50,28 @@ export function listChanges(path, source) {
         // `a?.b.c` is one expression: nothing can stand in the place of `a?.b`.
         if (node.type === 'ChainExpression') child.isChained = true;
         else if (node.isChained && (key === 'object' || key === 'callee')) child.isChained = child.isLink = true;
-        if (visit(child, node, inside) && !FUNCTIONS.test(child.type)) hasEffects = true;
+        visit(child, node);
       }
     }
-    // What a module computes once, when it is loaded, cannot be changed for single tests.
-    if (!isInFunction) return hasEffects;
-    if (node.type === 'ExpressionStatement') add(node, undefined, false);
-    else {
-      const isFixed = node.isLink || (parent.key === node && !parent.computed);
-      const text = isFixed ? undefined : changeOf(node, parent, show);
-      if (text !== undefined) add(node, text, !hasEffects);
+    if (node.type === 'ExpressionStatement') add(node, undefined);
+    else if (parent !== undefined && !node.isLink && (parent.key !== node || parent.computed)) {
+      const text = changeOf(node, parent, show);
+      if (text !== undefined) add(node, text);
     }
-    return hasEffects;
   };
-  visit(parseSync(path, source).program, undefined, false);
+  visit(parseSync(path, source).program, undefined);
   return changes;
 }
 
-/** The source with switches for changes that do not overlap. See runner.mjs for the two functions. */
+/** The source with changes that do not overlap. Each is made while `isMutated(ID)` says so. */
 export const withSwitches = (source, changes) =>
   changes
     .toSorted((a, b) => b.start - a.start)
-    .reduce((text, { id, start, end, text: other, isRepeatable }) => {
+    .reduce((text, { id, start, end, text: other }) => {
       const original = source.slice(start, end);
       const switched =
         other === undefined
-          ? `{ if (!isChanged(${id})) { compare(${id}); ${original} } }`
-          : isRepeatable
-            ? `(isChanged(${id}) ? ${other} : compare(${id}, ${original}, () => ${other}))`
-            : `(isChanged(${id}) ? ${other} : (compare(${id}), ${original}))`;
+          ? `{ if (!isMutated(${id})) { ${original} } }`
+          : `(isMutated(${id}) ? ${other} : ${original})`;
       return text.slice(0, start) + switched + text.slice(end);
     }, source);

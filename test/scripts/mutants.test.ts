@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { listChanges, withSwitches } from '../../scripts/mutants/changes.mjs';
+import { keepValid } from '../../scripts/mutants/sample.mjs';
+import { search } from '../../scripts/mutants/search.mjs';
 
 const SOURCE = `
 const LIMIT = 3;
@@ -17,6 +19,7 @@ it('lists small changes of what runs, each with its place', () => {
   );
   expect(shown).toMatchInlineSnapshot(`
     [
+      "2: 3 → 4",
       "4: 2 → 3",
       "4: word.length > 2 → (word.length) <= (2)",
       "4: word.length > 2 && !word.startsWith('#') → (word.length > 2) || (!word.startsWith('#'))",
@@ -42,14 +45,34 @@ it('makes one change at a time, and leaves the rest as it is', () => {
   const code = withSwitches(SOURCE, [empty, sorted])
     .replace('export function keep(words: string[]', 'return function keep(words')
     .trim();
-  const run = (active: number) =>
-    new Function('isChanged', 'compare', code)(
-      (id: number) => id === active,
-      (_: number, original: unknown) => original,
-    )(['pear', 'apple']);
+  const run = (active: number) => new Function('isMutated', code)((id: number) => id === active)(['pear', 'apple']);
   expect([0, 1, 2].map(run)).toEqual([
     [{ word: 'apple' }, { word: 'pear' }],
     [],
     [{ word: 'pear' }, { word: 'apple' }],
   ]);
+});
+
+it('keeps only changes that compile, also where one error hides another or shows in another file', () => {
+  const compile = (changes: { path: string }[]) => {
+    const paths = changes.map(({ path }) => path);
+    if (paths.includes('syntax')) return ['syntax'];
+    return [...(paths.includes('type') ? ['type'] : []), ...(paths.includes('exported') ? ['importer'] : [])];
+  };
+  const changes = ['fine', 'syntax', 'exported', 'type', 'good'].map((path) => ({ path }));
+  expect(keepValid(changes, compile)).toEqual([{ path: 'fine' }, { path: 'good' }]);
+});
+
+it.each<[string, (ids: number[], runs: number) => boolean, number[], boolean]>([
+  ['none where the file passes', () => false, [], true],
+  ['each that makes it fail', (ids) => ids.includes(2) || ids.includes(5), [2, 5], true],
+  ['none where it fails by itself', () => true, [], false],
+  ['none where it fails once by chance', (_, runs) => runs === 1, [], false],
+  ['none where it needs two to fail', (ids) => ids.includes(1) && ids.includes(6), [], false],
+])('counts as noticed %s', async (_, fails, expected, isExplained) => {
+  const noticed: number[] = [];
+  let runs = 0;
+  const run = async (ids: number[]) => ({ reached: ids, ...(fails(ids, ++runs) && { failure: 'a test' }) });
+  const { failure } = await search(run, new Set([1, 2, 3, 4, 5, 6]), (id) => noticed.push(id));
+  expect([noticed.sort(), failure === undefined]).toEqual([expected, isExplained]);
 });
