@@ -1,13 +1,13 @@
-/** Whatever a command prints in a test is kept beside it, whole: a test that looks for one sentence also fails for a wrong one beside it. */
+/** Whatever a command prints in a quick test is kept beside it, whole: a test that looks for one sentence also fails for a wrong one beside it. */
 import { userInfo } from 'node:os';
-import { expect } from 'vitest';
-import { getCurrentTest } from 'vitest/suite';
+import { expect, TestRunner } from 'vitest';
 import type { Result } from '../setup/process.ts';
 
 /** Compares a command's output with that of the last accepted run of the same test. */
 export function expectSame(args: readonly string[], { code, stdout, stderr }: Result, home: string): void {
-  // What is run before the tests begin is no result.
-  if (getCurrentTest() === undefined) return;
+  const test = TestRunner.getCurrentTest();
+  // What is run before the tests begin is no result. Real programs answer with other ids, sizes and versions each time.
+  if (test === undefined || test.file.projectName !== 'quick') return;
   const parts = Object.entries({ stdout, stderr: sortByHost(stderr) }).flatMap(([name, text]) =>
     text === '' ? [] : [`--- ${name}`, text],
   );
