@@ -45,8 +45,8 @@ export class MemoryEtcd {
     this.#report = report;
   }
 
-  /** Starts a member of its own list, at a free port. */
-  async start(name: string, pair: EtcdTls): Promise<number> {
+  /** Starts a member of its own list, at a free port. @param pair absent: without TLS */
+  async start(name: string, pair?: EtcdTls): Promise<number> {
     const running = await this.#serve(name, pair);
     const { port } = running;
     this.#running.set(name, [running]);
@@ -114,7 +114,7 @@ export class MemoryEtcd {
     });
   }
 
-  #serve(name: string, tls: EtcdTls, at?: { host: string; port: number }): Promise<Running> {
+  #serve(name: string, tls?: EtcdTls, at?: { host: string; port: number }): Promise<Running> {
     const answer = (stream: ServerHttp2Stream, path: string) => {
       const chunks: Buffer[] = [];
       stream.on('data', (chunk: Buffer) => chunks.push(chunk));
