@@ -85,6 +85,13 @@ describe('members that start together', () => {
     expect([...context.touched].sort()).toEqual(['m1', 'm2', 'm3']);
   });
 
+  it('are not blamed after an interruption', async () => {
+    const { context } = await prepare([{}], { fails: ['m1'] });
+    const run = startTogether({ ...context, signal: AbortSignal.abort() }, [start('m1')], (_, _action, work) => work());
+    const message = 'Interrupted while the members started.';
+    await expect(run).rejects.toMatchObject({ code: 'interrupted', message, step: 'start', evidence: [] });
+  });
+
   it('end the run if one of them runs another etcd', async () => {
     const { context } = await prepare([{}, { version: '3.5.9' }]);
     const run = startTogether(context, [start('m1', '3.6.1'), start('m2', '3.6.1')], (_, _action, work) => work());
@@ -136,5 +143,14 @@ describe('before a member is restarted, the quorum without it', () => {
 it('a member has to answer with its new certificates before the next one gets them', async () => {
   const { context } = await prepare([{}, {}]);
   await assertMemberServes(context, 'm2');
-  await expect(assertMemberServes(context, 'm9')).rejects.toMatchObject({ code: 'proof', host: 'm9' });
+  const REST =
+    'The remaining members were not changed. Its previous files are in /var/backups/etcd-wizard on that host.';
+  await expect(assertMemberServes(context, 'm9')).rejects.toMatchObject({
+    code: 'proof',
+    message: 'm9 does not answer with its new certificates.',
+    host: 'm9',
+    step: 'renew',
+    why: `It gave no reason. ${REST}`,
+    next: ['etcd-wizard health lab'],
+  });
 });
