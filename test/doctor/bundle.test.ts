@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
+import { HIDDEN } from '../../src/base/secrets/hide.ts';
 import { buildBundle, redact } from '../../src/doctor/bundle.ts';
 import type { Evidence, MemberEvidence } from '../../src/doctor/evidence.ts';
 import { explainText } from '../../src/doctor/explain-text.ts';
@@ -93,6 +94,25 @@ describe('the bundle', () => {
     expect(logs).toHaveLength(1);
     expect(logs[0]).not.toContain('..');
     expect(files.get(logs[0] ?? '')).toContain('bad certificate');
+  });
+
+  it.each<[what: string, given: (secret: string) => unknown]>([
+    [
+      'the argument after a secret flag',
+      (secret) => ['etcdctl', '--password', secret, '--cert', 'a.pem', 'password', 'b'],
+    ],
+    [
+      'the value below a secret name',
+      (secret) => ({ password: { value: secret, from: 'file' }, name: { value: 'pi1' } }),
+    ],
+    ['overridden values of a secret flag', (secret) => ({ flag: 'discovery-password', hidden: [{ value: secret }] })],
+  ])('hides %s, and nothing beside it', (_what, given) => {
+    expect(redact(given(SECRET))).toEqual(given(HIDDEN));
+  });
+
+  it('says how often a line of a log occurs', () => {
+    const bundle = buildBundle({ ...explainText('Once.\nAgain.\nAgain.\n', { host: 'pi1' }), report: [], versions: [] });
+    expect(bundle.get('etcd-doctor/logs/pi1.log')).toBe('Once.\nAgain.  (2 times)\n');
   });
 
   it('does not change the original data', () => {

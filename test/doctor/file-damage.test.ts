@@ -24,6 +24,11 @@ it.each<[string, RegExp, string]>([
   ],
   ['a changed character', /is not base64: characters were changed$/, change('MIIB', 'M*IB')],
   ['a missing character', /is cut off: characters are missing$/, change('MIIB', 'MII')],
+  ['an END without a label', /^line 3 ends a block, but/, change('END CERTIFICATE', 'END ')],
+  ['text after END', /^the END line 3 does not end/, `${BLOCK.trimEnd()} ok`],
+  ['padding in the middle', /is not base64: characters were changed$/, change('MIIB', 'M=IB')],
+  ['a whole block and a stray END before the damage', /^line 5 is indented, as/, `${BLOCK}-----END X-----\n ${BLOCK}`],
+  ['headers before the damage', /^line 6 is indented, as/, `${change('MIIB', 'Proc-Type: 4\n\nMIIB')} ${BLOCK}`],
   ['no END', /begins on line 1 is missing: the file is cut off$/, BLOCK.slice(0, 80)],
 ])('a file is explained that has %s', (_what, why, text) => {
   expect(describePemDamage(text, 0)).toMatch(why);

@@ -3,7 +3,10 @@ import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import type { DialEvidence, Evidence } from '../../src/doctor/evidence.ts';
 import { buildMatrices, countFailures, type Matrix } from '../../src/doctor/matrix.ts';
 import type { Finding } from '../../src/doctor/types.ts';
+import { OID } from '../../src/pki/oids.ts';
 import type { CertificateInfo } from '../../src/pki/types.ts';
+import { type Break, broken, redial, replaceCertificate } from './rules/break.ts';
+import { equip, NOW } from './rules/cluster.ts';
 
 const LEAF = { dnsNames: [], ipAddresses: ['10.0.0.1'] } as unknown as CertificateInfo;
 const dial = (from: string, to: string, more: Partial<DialEvidence> = {}): DialEvidence => ({
@@ -55,7 +58,17 @@ describe('the text in a cell', () => {
     ['a server that does not know the CA', { stage: 'tls', alert: 48 }, 'CA'],
     ['a client that does not know the CA', { stage: 'tls', code: 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' }, 'CA'],
     ['an alert without a short name', { stage: 'tls', alert: 110 }, 'alert 110'],
-    ['an HTTP error', { stage: 'http', httpStatus: 403 }, 'http 403'],
+    ['an HTTP error', { stage: 'http', httpStatus: 400 }, 'http 400'],
+    ['an HTTP answer that is no error', { stage: 'http', httpStatus: 399 }, 'ok'],
+    ['a forwarding that SSH forbids', { stage: 'tcp', code: 'administratively prohibited' }, 'not allowed'],
+    ['a failed handshake with a port that answers http', { stage: 'tls', plain: 'http' }, 'plain http'],
+    ['a port of another protocol', { stage: 'plain', plain: 'other' }, 'no TLS'],
+    ['an http URL for a TLS port', { stage: 'http', plain: 'tls', url: 'http://10.0.0.1:2379' }, 'TLS there'],
+    ['a certificate for another name', { stage: 'tls', plain: 'tls', code: 'ERR_TLS_CERT_ALTNAME_INVALID' }, 'name'],
+    ['a version that is too old', { stage: 'tls', code: 'ERR_SSL_UNSUPPORTED_PROTOCOL' }, 'protocol'],
+    ['a port that says nothing', { stage: 'tls', plain: 'silent' }, 'silent'],
+    ['a handshake that times out', { stage: 'tls', code: 'ETIMEDOUT' }, 'silent'],
+    ['a handshake that is cut off', { stage: 'tls', code: 'ECONNRESET' }, 'no TLS'],
   ])('describes %s', (_what, more, word) => {
     expect(wordOf([dial('controller', 'pi1', more)])).toBe(word);
   });
@@ -68,6 +81,17 @@ describe('the text in a cell', () => {
       'certificate',
     );
     expect(wordOf([dial('controller', 'pi1')], [finding('peer-san-missing', ['pi1'])])).toBe('ok');
+  });
+
+  it.each<[id: string, dial: Partial<DialEvidence>, word: string]>([
+    ['certificate-expired', { stage: 'tls', alert: 42 }, 'expired'],
+    ['clock-wrong', { stage: 'tls', alert: 42 }, 'not yet valid'],
+    ['tls-to-http-port', { stage: 'tls', alert: 42 }, 'plain http'],
+    ['disk-full', { stage: 'tls', alert: 42 }, 'certificate'],
+    ['certificate-expired', {}, 'ok'],
+    ['certificate-expired', { stage: 'tls', plain: 'silent' }, 'silent'],
+  ])('with %s, which may be of either port, and %j is "%s"', (id, more, word) => {
+    expect(wordOf([dial('controller', 'pi1', more)], [finding(id, ['pi1'])])).toBe(word);
   });
 
   it('stays "refused" for a closed port, whatever the findings', () => {
@@ -121,5 +145,52 @@ describe('rows and columns', () => {
     const some = buildMatrices(evidence([dial('pi1', 'pi2'), dial('pi2', 'pi3')]), [], CATALOGUE);
     expect(only(some).cells[0]?.map(({ state }) => state)).toEqual(['ok', 'unchecked']);
     expect(buildMatrices(evidence([]), [], CATALOGUE)).toEqual([]);
+  });
+});
+
+describe('certificates that are verified without a connection', () => {
+  const write = ({ port, from, cells }: Matrix): string[] =>
+    cells.map((row, index) => `${port} ${from[index]}: ${row.map(({ state, word }) => word || state).join(', ')}`);
+  const WELL = [
+    'peer pi1: self, ok, ok',
+    'peer pi2: ok, self, ok',
+    'peer pi3: ok, ok, self',
+    'client this computer: ok, ok, ok',
+  ];
+  const withoutDialsOfPi1: Break = ({ evidence: all }) => {
+    all.dials = all.dials.filter(({ from }) => from !== 'pi1');
+  };
+
+  it.each<[what: string, change: Break, rows: string[]]>([
+    ['valid ones stand in for a missing connection', withoutDialsOfPi1, []],
+    [
+      'but not for a port that others fail to reach',
+      (bench) => {
+        withoutDialsOfPi1(bench);
+        redial(bench.evidence, { from: 'pi3', to: 'pi2' }, { stage: 'tcp', code: 'ECONNREFUSED' });
+      },
+      ['peer pi1: self, not checked, ok', 'peer pi3: ok, refused, self'],
+    ],
+    [
+      'a peer certificate for servers only fails in its row',
+      async ({ evidence: all, pi2, issue }) =>
+        replaceCertificate(all, pi2, 'peer', await issue({ ips: ['10.0.20.12'], usages: [OID.serverAuth] })),
+      ['peer pi2: usage, self, usage'],
+    ],
+    [
+      'a server certificate for another address fails in its column',
+      async ({ evidence: all, pi2, issue }) =>
+        replaceCertificate(all, pi2, 'server', await issue({ ips: ['10.0.20.9'] })),
+      ['client this computer: ok, name, ok'],
+    ],
+    [
+      'an expired client certificate fails at each member',
+      async ({ evidence: all, issue }) => equip(all, { leaf: await issue({ notAfter: NOW - 60_000 }) }),
+      ['client this computer: expired, expired, expired'],
+    ],
+  ])('%s', async (_what, change, rows) => {
+    const all = buildMatrices(await broken(change), [], CATALOGUE).flatMap(write);
+    expect(all.filter((row, index) => row !== WELL[index])).toEqual(rows);
+    expect(all).toHaveLength(WELL.length);
   });
 });

@@ -61,6 +61,18 @@ describe('a compressed log', () => {
     const { diagnosis } = await explainStream(chunks);
     expect(diagnosis.findings.map(({ id }) => id)).toEqual(['port-in-use']);
   });
+
+  it('whose source fails is not taken for a truncated one', async () => {
+    function* read() {
+      yield packed.subarray(0, 40);
+      throw Object.assign(new Error('i/o error'), { code: 'EIO' });
+    }
+    await expect(explainStream(read())).rejects.toThrow('i/o error');
+  });
+});
+
+it('a stream without any chunk is an empty log', async () => {
+  expect(await explainStream([])).toEqual(explainText(''));
 });
 
 describe('a log that another program saved or cut', () => {

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HostFacts } from '../../../src/base/facts.ts';
 import { diagnoseEvidence } from '../../../src/commands/doctor/diagnosis.ts';
+import type { Change } from '../../../src/doctor/changes/compare.ts';
 import { listChanges, recordHealthy } from '../../../src/doctor/changes/list.ts';
 import type { Evidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
 import { parseLine } from '../../../src/doctor/log/read.ts';
@@ -168,6 +169,32 @@ describe('a member that does not start', () => {
     expect(first?.evidence.map((each) => each.slice(0, 18))).toEqual(['pi2: second is new', 'pi2: first is new ']);
     expect(second).toMatchObject({ id: 'member-down', under: 'changed-since-healthy' });
     expect(sinceHealthy?.changes).toHaveLength(4);
+  });
+
+  const changed =
+    (...changes: Change[]) =>
+    ({ sinceHealthy }: Evidence): void =>
+      void Object.assign(sinceHealthy ?? {}, { changes });
+
+  it('is not explained by changes of other hosts', async () => {
+    const changes = [{ host: 'pi1', what: 'a is new' }, { what: 'pi4 is a member' }];
+    const { findings, sinceHealthy } = await diagnoseDown('failed (exit-code)', changed(...changes));
+    expect(findings.map(({ id }) => id)).toEqual(['member-down', 'service-restarts']);
+    expect(sinceHealthy).toEqual({ at: NOW - 90 * MINUTE, changes });
+  });
+
+  it('is explained by a change after the first error if there is no other, and a replay undoes it', async () => {
+    const change: Change = { host: 'pi2', what: 'a is new', at: NOW, isReplayed: true };
+    const [first] = (await diagnoseDown('failed (exit-code)', changed(change))).findings;
+    expect(first?.evidence).toEqual(['pi2: a is new (2026-11-21T12:00:00Z)']);
+    expect(first?.fix).toMatchObject({
+      by: 'replay',
+      words: [
+        'Undo the change, if it was not intended.',
+        'A replay restores the files and settings of the cluster. It shows first what it would change.',
+      ],
+      commands: expect.arrayContaining(['etcd-wizard replay PROFILE', 'systemctl status etcd']),
+    });
   });
 
   it('is not explained by a slow disk, which only delays members', async () => {
