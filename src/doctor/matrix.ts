@@ -96,7 +96,7 @@ function buildCell(
   const found = blamed.find(
     (blame) =>
       // A silent port has another problem: certificate faults show in a handshake.
-      (blame.port === undefined ? seen !== undefined && seen !== 'silent' : blame.port === port) &&
+      (blame.port === undefined ? seen !== undefined && seen !== t`silent` : blame.port === port) &&
       blame.hosts.includes(to),
   );
   const word = judged === undefined ? (found?.word ?? seen) : VERIFY_REASONS[judged.code];

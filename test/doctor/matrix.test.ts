@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { speakMeanwhile } from '../../src/base/language.ts';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import type { DialEvidence, Evidence } from '../../src/doctor/evidence.ts';
 import { buildMatrices, countFailures, type Matrix } from '../../src/doctor/matrix.ts';
@@ -193,4 +194,10 @@ describe('certificates that are verified without a connection', () => {
     expect(all.filter((row, index) => row !== WELL[index])).toEqual(rows);
     expect(all).toHaveLength(WELL.length);
   });
+});
+
+it('a silent port is not blamed on a certificate in another language', () => {
+  const dials = [dial('controller', 'pi1', { stage: 'tls', plain: 'silent' })];
+  const findings = [finding('certificate-expired', ['pi1'])];
+  expect(speakMeanwhile('fr', { silent: 'muet' }, () => wordOf(dials, findings))).toBe('muet');
 });
