@@ -7,7 +7,9 @@ import { DialError, type Transport } from '../../src/hosts/transport.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';
 import { MemoryEtcd } from '../commands/memory-etcd.ts';
 import { makeAuthority } from './cluster.ts';
+import { startFakeEtcd } from './fake-etcd.ts';
 import type { EtcdTls } from './servers.ts';
+import { loopback } from './transports.ts';
 
 let server: EtcdTls;
 let credentials: TlsCredentials;
@@ -135,4 +137,54 @@ it('neither writes through a learner nor reads', async () => {
   Object.assign(etcd.members[2] ?? {}, { isLearner: true });
   const { results } = await verify();
   expect(results.filter(({ to }) => to === 'pi3').map(({ what }) => what)).toEqual(['handshake']);
+});
+
+it('reports a member that the cluster does not list', async () => {
+  const [first] = members;
+  const { problems } = await verify({
+    members: first ? [...members, { ...first, name: 'pi4', peerUrl: 'https://10.0.0.4:2380' }] : [],
+  });
+  expect(problems).toContain('pi4 is not in the cluster’s list of members.');
+});
+
+it('reports the alarm of each member of a cluster that is not healthy', async () => {
+  etcd.isFull = true;
+  expect((await verify({ readOnly: true })).problems).toMatchInlineSnapshot(`
+    [
+      "The cluster is not healthy: 3 of 3 up, 1 may fail.",
+      "pi1: alarm NOSPACE.",
+      "pi2: alarm NOSPACE.",
+      "pi3: alarm NOSPACE.",
+      "alarm NOSPACE: the database is full, etcd takes only reads and deletes until it is compacted, defragmented and the alarm disarmed, which "defrag" does.",
+    ]
+  `);
+});
+
+it('stops dialling and writes nothing after an interruption', async () => {
+  const stop = new AbortController();
+  const seen: string[] = [];
+  const emit: VerificationOptions['emit'] = (event) => {
+    if (event.type === 'proof') seen.push(`${event.from} ${event.what}`);
+    stop.abort();
+  };
+  await expect(
+    verify({ emit, signal: stop.signal, transports: new Map([['pi1', loopback('pi1')]]) }),
+  ).rejects.toMatchObject({
+    code: 'interrupted',
+    message: 'Interrupted during the proof; the cluster runs, nothing of the proof was left in it.',
+    step: 'proof',
+  });
+  expect(seen).toEqual(members.map(() => 'controller handshake'));
+});
+
+it('reports a list of members and a removal that etcd refuses', async () => {
+  const { url } = await startFakeEtcd({ memberList: 'permission denied', leaseRevoke: 'no leader' }, server);
+  const { problems } = await verify({ members: [{ name: 'a', clientUrl: url, peerUrl: '' }] });
+  expect(problems).toMatchInlineSnapshot(`
+    [
+      "The list of members could not be read: etcd says: permission denied.",
+      "controller writes through a: what was written was not what was read.",
+      "The proof’s keys could not be removed (etcd says: no leader); etcd drops them itself within 60 s.",
+    ]
+  `);
 });

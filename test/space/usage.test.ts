@@ -69,6 +69,21 @@ describe('what fills a database', () => {
     expect(prefixes.reduce((sum, { keys }) => sum + keys, 0)).toBe(3000);
   });
 
+  it.each([
+    ['listKeys', { pages: 1, values: 0 }],
+    ['measure', { pages: 2, values: 1 }],
+  ] as const)('is not asked further after an interruption during %s', async (method, calls) => {
+    const member = memberWith(
+      Array.from({ length: 1001 }, (_, n) => `a/${n}`),
+      () => 1,
+    );
+    const stop = new AbortController();
+    const interrupt = (key: Buffer, limit: number) =>
+      member[method](key, limit).finally(() => stop.abort(new Error('enough')));
+    await expect(readUsage({ ...member, [method]: interrupt }, stop.signal)).rejects.toThrow('enough');
+    expect(member.calls).toEqual(calls);
+  });
+
   it('is shown without escape sequences from names of keys', () => {
     expect(formatPrefix('\x1b[31mred/')).toBe('\\x1b[31mred/…');
     expect(['', '*'].map(formatPrefix), 'keys without a path, and all further ones').toEqual(['(no "/")', '*']);

@@ -1,0 +1,46 @@
+/** A member that refuses a step, or a user who interrupts it. */
+import { expect, it } from 'vitest';
+import { encodeMessage } from '../../src/health/protobuf.ts';
+import { freeSpace } from '../../src/space/free-space.ts';
+import { type Replies, startFakeEtcd } from '../health/fake-etcd.ts';
+import { STATUS } from '../health/servers.ts';
+
+/** On one member whose database is full, and mostly unused. */
+async function free(replies: Replies, signal = new AbortController().signal) {
+  const { url } = await startFakeEtcd({
+    status: { ...STATUS, 3: 2n ** 30n, 9: 2n ** 20n, 8: 'memberID:1 alarm:NOSPACE ' },
+    range: { 1: encodeMessage({ 3: 50_000n }) },
+    ...replies,
+  });
+  const commands = { again: 'AGAIN', usage: 'USAGE', health: 'HEALTH' };
+  return freeSpace(
+    { cluster: 'homelab', members: [{ name: 'm1', clientUrl: url }], credentials: { caPem: '' }, commands },
+    { interaction: { acceptPlan: async () => true }, emit: () => {}, signal },
+  );
+}
+
+it.each(['compact', 'defragment', 'alarm', 'leaseGrant'])('names the member that refuses %s', async (method) => {
+  await expect(free({ [method]: 'permission denied' })).rejects.toMatchObject({
+    code: 'remote',
+    message: 'm1 did not do it: etcd says: permission denied.',
+    host: 'm1',
+    partial: true,
+    next: ['See how the cluster is, then run this again:', 'HEALTH', 'AGAIN'],
+  });
+});
+
+it('reports a cluster that loses its quorum while the plan is made', async () => {
+  await expect(free({ range: (request) => (request.number(9) === 1 ? 'no leader' : {}) })).rejects.toMatchObject({
+    code: 'quorum',
+    message: expect.stringMatching(/^homelab has no quorum: .+\.$/),
+    why: 'Only members that agree can free space. etcd says: no leader.',
+    next: ['HEALTH'],
+  });
+});
+
+it('ends at an interruption before the plan', async () => {
+  await expect(free({}, AbortSignal.abort())).rejects.toMatchObject({
+    code: 'interrupted',
+    message: 'Interrupted while waiting for the quorum.',
+  });
+});
