@@ -1,4 +1,7 @@
 /** The CAs of a running cluster: one or two, bundles, with and without keys. */
+import { createPrivateKey } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { findCa } from '../../src/adopt/find-ca.ts';
 import { findClient } from '../../src/adopt/find-client.ts';
@@ -10,8 +13,10 @@ import type { Transport } from '../../src/hosts/transport.ts';
 import { type CaMaterials, createCa } from '../../src/pki/ca.ts';
 import { inspectCertificate, inspectCertificates } from '../../src/pki/certificate.ts';
 import { readPublicKey } from '../../src/pki/private-key.ts';
+import { createFolder } from '../create-folder.ts';
 import { process, reportOf, unit } from '../hosts/discovery/report.ts';
 
+const home = createFolder();
 const FOLDER = '/etc/etcd/ssl';
 const OPTIONS = {
   keyFiles: [],
@@ -140,4 +145,76 @@ it('without its key a CA is left to sign requests, and a client certificate of t
   await expect(late).rejects.toMatchObject({ name: 'WizardError', message: 'a is lost.' });
   const none = member(texts);
   expect(await findClient([none.running], none.hosts, certificatePem, OPTIONS)).toBeUndefined();
+});
+
+/** @param key the text of a file that the user names */
+function findWithKey(texts: Record<string, string>, key: string) {
+  writeFileSync(join(home, 'own.key'), key, { mode: 0o600 });
+  const { running, hosts } = member(texts);
+  return findCa([running], hosts, {
+    ...OPTIONS,
+    keyFiles: ['~/own.key'],
+    environment: { HOME: home },
+    ask: async () => 'correct horse',
+  });
+}
+
+it.each(['ca.pem', 'peer-ca.pem'])(
+  'a key on this machine goes before that of a host, and %s alone serves both ports',
+  async (name) => {
+    const found = await findWithKey({ [name]: clients.certificatePem, 'ca-key.pem': clients.keyPem }, clients.keyPem);
+    expect(found).toEqual({
+      trusted: { client: clients.certificatePem },
+      keyAlgorithm: 'ecdsa-p256',
+      authority: expect.anything(),
+      settings: { source: 'existing', existing: { certFile: 'ca.pem', keyFile: join(home, 'own.key') } },
+      keys: {},
+      keyless: [],
+    });
+  },
+);
+
+it('of separate CAs the one without a key is named', async () => {
+  const found = await findWithKey(
+    { 'ca.pem': clients.certificatePem, 'peer-ca.pem': peers.certificatePem },
+    clients.keyPem,
+  );
+  expect(found).toMatchObject({ keys: { client: clients.keyPem, peer: undefined }, keyless: ['for peers'] });
+});
+
+it('asks for the passphrase of an encrypted key', async () => {
+  const key = createPrivateKey(clients.keyPem).export({
+    type: 'pkcs8',
+    format: 'pem',
+    cipher: 'aes-256-cbc',
+    passphrase: 'correct horse',
+  });
+  expect(await findWithKey({ 'ca.pem': clients.certificatePem }, `${key}`)).toMatchObject({ keyless: [] });
+});
+
+it('refuses the key of another CA, and a file without a key', async () => {
+  const texts = { 'ca.pem': clients.certificatePem };
+  await expect(findWithKey(texts, peers.keyPem)).rejects.toMatchObject({
+    code: 'bad-input',
+    message: `${join(home, 'own.key')} is not the key of a CA that the members trust.`,
+    next: ['Name the file with that key:', 'etcd-wizard adopt … --ca-key FILE'],
+  });
+  await expect(findWithKey(texts, clients.certificatePem)).rejects.toMatchObject({
+    code: 'bad-input',
+    message: expect.stringMatching(/own\.key.*holds no private key/),
+  });
+});
+
+it.each<Record<string, string>>([
+  { 'cert-file': '/a' },
+  { 'peer-cert-file': '/a' },
+  { 'auto-tls': 'true' },
+  { 'peer-auto-tls': 'true' },
+])('refuses members with %j that trust no CA', async (settings) => {
+  const { running, hosts } = member({});
+  await expect(find({ running: { ...running, settings }, hosts })).rejects.toMatchObject({
+    problems: [
+      'The members use TLS, but name no CA that they trust (--trusted-ca-file). Give them one first, so that etcd can check its clients.',
+    ],
+  });
 });

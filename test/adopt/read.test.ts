@@ -264,3 +264,90 @@ describe('a cluster that cannot be adopted', () => {
     expect(problemsOf(work).join('\n')).toMatch(expected);
   });
 });
+
+describe('a member is refused with everything that is wrong', () => {
+  const started = (more: object) => [
+    process({ pid: 7, service: 'etcd', ...more }),
+    unit('etcd', '[Service]\nExecStart=/usr/bin/etcd\n', { MainPID: 7 }),
+  ];
+  /** By a name alone, so that only the process knows its program. */
+  const startedAs = (exe: string) =>
+    started({ exe })
+      .flat()
+      .map((each) => (each.key === 'argv' ? record('argv', [''], 'etcd\0') : each));
+
+  it.each(['/root', '/home/pi', '/run/user/1000', '/tmp', '/var/tmp'])('its program lies in %s', (folder) => {
+    expect(problemsOf(() => read(startedAs(`${folder}/etcd`)))).toEqual([
+      `10.0.1.204: its program is ${folder}/etcd, which a service cannot run safely. Move it to /usr/local/bin, and restart it from there.`,
+    ]);
+  });
+
+  it('but not for a program in a folder of the same name elsewhere', () => {
+    expect(read(startedAs('/opt/home/etcd')).program).toBe('/opt/home/etcd');
+  });
+
+  it('its environment is hidden', () => {
+    expect(problemsOf(() => read(...started({ environment: null })))).toEqual([
+      '10.0.1.204: its settings can be read by root only. Allow this login to use sudo.',
+    ]);
+  });
+
+  it('its manifest has another name', () => {
+    const renamed = guide001()
+      .flat()
+      .map((each) => ({ ...each, fields: each.fields.map((field) => field.replace('etcd.yaml', 'own.yaml')) }));
+    expect(problemsOf(() => read(renamed))).toEqual([
+      '10.0.1.204: its manifest is not /etc/kubernetes/manifests/etcd.yaml.',
+    ]);
+  });
+});
+
+describe('members that differ', () => {
+  const member = (name: string, more: Partial<RunningMember> = {}, ...flags: string[]) => {
+    const address = `10.0.0.${name.charCodeAt(0)}`;
+    return found({ ...read(...guide002(name, address, ...flags)), ...more }, address);
+  };
+
+  it.each<[FoundMember[], string]>([
+    [
+      [member('a', { name: 'a b' })],
+      'The member name "a b" has other characters than letters, digits, "-", "_" and ".".',
+    ],
+    [
+      [member('a'), member('b', { peerUrls: ['http://b.lan:2380'] })],
+      'Some members are known by name (b.lan), others by address. A profile has one of both.',
+    ],
+    [
+      [member('a'), member('b', { program: '/opt/etcd' })],
+      'The members run different programs: /usr/bin/etcd and /opt/etcd. A profile has one path for all; link them to the same one.',
+    ],
+    [[member('a'), member('b', { image: 'etcd:3.5.1' })], 'The members run different images: none and etcd:3.5.1.'],
+  ])('are refused, case %$', (members, problem) => {
+    expect(problemsOf(() => buildProfile(members))).toEqual([problem]);
+  });
+
+  it('need no program in the profile if each runs the first etcd on its path', () => {
+    const onPath = (name: string, path: string) =>
+      member(name, {
+        program: path,
+        facts: { ...read(...guide002(name, '10.0.0.1')).facts, etcd: { path, version: '3.5.16' } },
+      });
+    expect(build([onPath('a', '/usr/bin/etcd'), onPath('b', '/opt/etcd')]).file.etcd).not.toHaveProperty('program');
+  });
+
+  it('have the most common peer port and metrics URL in the profile, and their own beside it', () => {
+    const [usual, own] = ['http://127.0.0.1:2381', 'http://127.0.0.1:9000'];
+    const { file } = build([
+      member('a', {}, `--listen-metrics-urls=${own}`),
+      ...['b', 'c'].map((name, index) =>
+        member(name, { peerUrls: [`http://10.0.0.${98 + index}:3380`] }, `--listen-metrics-urls=${usual},${own}`),
+      ),
+    ]);
+    expect(file.etcd).toMatchObject({ peerPort: 3380, metricsUrl: usual });
+    expect(file.hosts.map(({ address: _, ssh: __, ...rest }) => rest)).toEqual([
+      { name: 'a', peerPort: 2380, metricsUrl: own },
+      { name: 'b' },
+      { name: 'c' },
+    ]);
+  });
+});
