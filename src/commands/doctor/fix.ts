@@ -6,6 +6,7 @@ import { t } from '../../base/language.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { chooseFix, type FixChoice, type FixRun, hasMemberList, requireHosts } from '../../doctor/fix/choose.ts';
 import { buildRemediation } from '../../doctor/fix/remediation.ts';
+import { withReleasedIds } from '../../doctor/released-ids.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -150,7 +151,9 @@ async function reportFixes(
 ): Promise<number> {
   const code = after.findings.length === 0 ? EXIT.ok : EXIT.findings;
   if (io.flags.json) {
-    io.out(formatJsonLine({ type: 'diagnosis', mended, before, after }));
+    io.out(
+      formatJsonLine({ type: 'diagnosis', mended, before: withReleasedIds(before), after: withReleasedIds(after) }),
+    );
     return code;
   }
   if (!mended) {
