@@ -113,7 +113,7 @@ export const isWithoutOnlyOther = judgeOnce((lines: readonly LogLine[]) => {
     asked.every((each) => each === peer) &&
     (about.some(({ raw }) => /could not connect|detected unhealthy/.test(raw)) ||
       lines.some(({ raw }) => /\bmember add\b/.test(raw))) &&
-    !about.some(({ raw }) => /became active|VoteResp from $/.test(raw.split(peer)[0] ?? ''))
+    !about.some(({ raw }) => raw.includes('became active') || raw.includes(`VoteResp from ${peer}`))
   );
 });
 
