@@ -126,7 +126,8 @@ export const detectLoopbackPeer: Rule = inText(({ lines, printed = [], told = []
   const isJoined = others.length > 0 || joins.length > 0 || told.some(({ event }) => event === 'member-added');
   if (local === undefined || !isJoined) return [];
   const client = parseUrl(local.clientUrls.find((url) => !isLocal(url)) ?? '');
-  const url = client === undefined ? 'https://ADDRESS:2380' : `${client.scheme}://${formatUrlHost(client.host)}:2380`;
+  // ADDRESS would be filled with the listed peer URL, which is the wrong one.
+  const url = client === undefined ? 'https://HOST:2380' : `${client.scheme}://${formatUrlHost(client.host)}:2380`;
   const isStuck = others.some(({ name }) => name === '') && list.length === 2;
   return {
     title: t`${local.name} is in the member list with ${local.peerUrls[0] ?? ''}, where no other host reaches it`,
