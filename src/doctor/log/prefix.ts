@@ -24,8 +24,11 @@ const PREFIX_FORMATS: readonly PrefixFormat[] = [
   // journalctl -o export or verbose, grep's names of files
   { match: /^(?:MESSAGE=|\/var\/log\/[\w./-]+:(?:\d+:)?(?=\S))/, read: nothing },
   { match: /^\s*\d{1,6}[:)]\s+(?=\{|\d{4}-|[A-Z][a-z]{2} +\d)/, read: nothing },
-  // kubectl logs --prefix: [pod/etcd-pi1/etcd]
-  { match: /^\[pod\/(?<host>[\w.-]+)\/[\w.-]+\]\s*/, read: ({ host }) => ({ host: host?.replace(/^etcd-/, '') }) },
+  // kubectl logs --prefix: [pod/etcd-pi1/etcd]; etcd-0 is of a stateful set, and not of a node
+  {
+    match: /^\[pod\/(?<host>[\w.-]+)\/[\w.-]+\]\s*/,
+    read: ({ host }) => ({ host: host?.replace(/^etcd-(?!\d+$)/, '') }),
+  },
   // docker compose, goreman: etcd-1  | …; goreman adds a time before it
   {
     // Neither the level of `W | rafthttp: …` nor an id in the table of members

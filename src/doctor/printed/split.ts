@@ -78,8 +78,8 @@ export function splitOutputs(rows: readonly string[]): PrintedOutput[] {
 /** Commands that show what etcd on the same host has logged, or that start it. */
 const LOGS_HERE =
   /^(?:journalctl|(?:docker|podman|nerdctl|crictl)(?:[ -]compose)? .*logs|(?:cat|tail|less|more|head|grep|zgrep|zcat) |systemctl status|(?:\S*\/)?(?:etcd|k3s|k0s|rke2) |service |rc-service )/;
-/** The kubelet names a pod after its node. */
-const POD = /^kubectl .*\blogs\b.* (?:pod\/)?(?:etcd-(?<node>[\w.-]+)|(?<pod>[\w.-]*etcd-\d+))(?: |$)/;
+/** The kubelet names a pod after its node, a stateful set gives it a number. */
+const POD = /^kubectl .*\blogs\b.* (?:pod\/)?(?:etcd-(?!\d+(?: |$))(?<node>[\w.-]+)|(?<pod>[\w.-]*etcd-\d+))(?: |$)/;
 /** What clients print tells of other hosts. */
 const CLIENTS: readonly Program[] = ['etcdctl', 'curl', 'openssl'];
 
