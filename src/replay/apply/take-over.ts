@@ -99,10 +99,15 @@ async function putBack(
   // Also after an interruption.
   const after = { ...context, signal: new AbortController().signal };
   const failed = new Set<string>();
-  for (const action of begun.toReversed())
+  const withoutData = new Set<string>();
+  for (const action of begun.toReversed()) {
+    // Started without its data, etcd would make new data in their place, and serve clients from that.
+    if (action.kind === 'stop-foreign' && withoutData.has(action.host)) continue;
     await undo(after, action, enabled.has(action.id)).catch(() => {
       failed.add(action.host);
+      if (action.kind === 'move-aside') withoutData.add(action.host);
     });
+  }
   const hosts = [...new Set(begun.map(({ host }) => host))].filter((host) => !failed.has(host));
   const lines = [
     ...(hosts.length > 0 ? [t`The etcd on ${formatList(hosts)} runs again as before.`] : []),
