@@ -55,7 +55,8 @@ const RESTORE_MS = 3 * 60 * 60_000;
 const explain = (output: string): string | undefined => {
   const reason = /^@! (.*)$/m.exec(output)?.[1];
   const isFull = /no space left/i.test(output);
-  return reason && `${reason.charAt(0).toUpperCase()}${reason.slice(1)}${isFull ? t`: its disk is full` : ''}.`;
+  const sentence = reason?.replace(/^(?!etcd\b)./, (first) => first.toUpperCase());
+  return sentence && `${sentence}${isFull ? t`: its disk is full` : ''}.`;
 };
 
 async function restoreData(

@@ -50,7 +50,7 @@ it.each([
     '@! the snapshot could not be stored\ncat: write error: No space left on device',
     'The snapshot could not be stored: its disk is full.',
   ],
-  ['panic: no such bucket\n@! etcd could not restore it', 'Etcd could not restore it.'],
+  ['panic: no such bucket\n@! etcd could not restore it', 'etcd could not restore it.'],
   ['Killed', undefined],
 ])('fails with the reason that the host gives: %j', async (stderr, why) => {
   await expect(restore(answeringHost('pi1', () => ({ code: 70, stderr })))).rejects.toMatchObject({
