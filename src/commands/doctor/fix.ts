@@ -1,7 +1,7 @@
 /** `doctor PROFILE --fix`: inspects, applies the smallest sufficient fix, inspects again and compares the findings. */
 
 import { cleanLine } from '../../base/clean.ts';
-import { asWizardError, EXIT, type WizardError } from '../../base/errors.ts';
+import { asWizardError, type WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { chooseFix, type FixChoice, type FixRun, hasMemberList, requireHosts } from '../../doctor/fix/choose.ts';
@@ -18,7 +18,7 @@ import { diagnoseEvidence, type Inspection } from './diagnosis.ts';
 import { inspectProfile } from './inspect.ts';
 import { createInspectOptions } from './inspect-options.ts';
 import type { DoctorOptions } from './options.ts';
-import { fillProfileName, printReport } from './report.ts';
+import { fillProfileName, getExitCode, printReport } from './report.ts';
 
 /** Errors of runs that changed nothing or were interrupted. Inspecting again would be pointless. */
 const NOTHING_CHANGED: ReadonlySet<WizardError['code']> = new Set([
@@ -149,7 +149,7 @@ async function reportFixes(
   after: Diagnosis,
   mended: boolean,
 ): Promise<number> {
-  const code = after.findings.length === 0 ? EXIT.ok : EXIT.findings;
+  const code = getExitCode(evidence, after);
   if (io.flags.json) {
     io.out(
       formatJsonLine({ type: 'diagnosis', mended, before: withReleasedIds(before), after: withReleasedIds(after) }),
@@ -157,7 +157,7 @@ async function reportFixes(
     return code;
   }
   if (!mended) {
-    if (code !== EXIT.ok) io.out(t`No automatic fix available. Run the commands above.`);
+    if (after.findings.length > 0) io.out(t`No automatic fix available. Run the commands above.`);
     return code;
   }
   io.out('');

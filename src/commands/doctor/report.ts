@@ -58,7 +58,9 @@ export async function printReport(io: CommandIo, shown: ReportInput): Promise<nu
     for (const line of report(io.flags.verbose, cells)) io.out(line, 'as-is');
   }
   if (bundle !== undefined) await writeBundle(io, bundle, { ...shown, report: report(true, 100) });
-  // An endpoint that is unreachable for an unknown reason counts as a finding.
-  const isWell = diagnosis.findings.length === 0 && listUnreachedEndpoints(evidence).length === 0;
-  return isWell ? EXIT.ok : EXIT.findings;
+  return getExitCode(evidence, diagnosis);
 }
+
+/** An endpoint that is unreachable for an unknown reason counts as a finding. */
+export const getExitCode = (evidence: Evidence, { findings }: Diagnosis): number =>
+  findings.length === 0 && listUnreachedEndpoints(evidence).length === 0 ? EXIT.ok : EXIT.findings;

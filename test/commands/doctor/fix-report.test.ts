@@ -5,7 +5,7 @@ import { diagnoseEvidence, type Inspection } from '../../../src/commands/doctor/
 import { type FixTarget, fixAndReport } from '../../../src/commands/doctor/fix.ts';
 import type { Finding } from '../../../src/doctor/types.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
-import { broken, down } from '../../doctor/rules/break.ts';
+import { broken, down, redial } from '../../doctor/rules/break.ts';
 
 const healthy = await broken(() => {});
 const stopped = await broken(({ evidence, pi2 }) => down(evidence, pi2));
@@ -137,4 +137,17 @@ describe('doctor --fix', () => {
     const diagnosis = { findings: [{ id: 'discovery-failed', variant: 'discovery-full' }] };
     expect(JSON.parse(out.join())).toMatchObject({ before: diagnosis, after: diagnosis });
   });
+
+  it.each([true, false])(
+    'does not exit with 0 while an endpoint is unreachable for an unknown reason (json: %s)',
+    async (json) => {
+      const inspection = diagnoseEvidence(
+        await broken(({ evidence }) =>
+          redial(evidence, { from: 'controller', to: 'pi2', port: 'client' }, { stage: 'tls', code: 'ERR_UNKNOWN' }),
+        ),
+      );
+      expect(inspection.diagnosis.findings).toEqual([]);
+      expect((await fix(inspection, { json })).code).toBe(5);
+    },
+  );
 });
