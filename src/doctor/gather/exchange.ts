@@ -171,4 +171,4 @@ function parseMembers({ headers, body, status }: Answer): DialAnswers {
 }
 
 /** Format of etcd's log and etcdctl. */
-const toHexadecimal = (decimal: string): string => (decimal === '' ? '' : BigInt(decimal).toString(16));
+const toHexadecimal = (decimal: string): string => (/^\d+$/.test(decimal) ? BigInt(decimal).toString(16) : '');
