@@ -48,7 +48,7 @@ export function buildPeerTlsSteps(members: readonly PeerTlsMember[], etcdctl: st
     {
       words: t`Save a snapshot first, as a precaution: the steps below change no data.`,
       settings: [],
-      commands: [`${etcdctl.replace(/--endpoints=\S+/, firstEndpoint)} snapshot save before-peer-tls.db`],
+      commands: [`${keepFirstEndpoint(etcdctl)} snapshot save before-peer-tls.db`],
       restart: false,
     },
     ...order.flatMap(({ name, does }) => {
@@ -91,8 +91,8 @@ const listenStep = (
   restart: true,
 });
 
-/** snapshot save accepts only one endpoint. */
-const firstEndpoint = (flag: string): string => flag.split(',')[0] ?? flag;
+/** snapshot save accepts only one endpoint. With an IPv6 address the flag ends in a quote, which stays. */
+const keepFirstEndpoint = (etcdctl: string): string => etcdctl.replace(/(--endpoints=[^\s,]+),[^\s']+/, '$1');
 
 /** The peer URLs of the cluster's own member list; empty if no member reported it. */
 export const listPeerUrls = (evidence: Evidence): string[] =>
