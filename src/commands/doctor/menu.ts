@@ -2,7 +2,7 @@
 
 import { type DiagnoseTarget, type DoctorReport, ENDPOINT_FIELDS } from '../../../components/doctor-services.ts';
 import { toTexts } from '../../../components/lines.ts';
-import { renderComparison } from '../../../components/screens/doctor-lines.ts';
+import { renderChange } from '../../../components/screens/doctor-lines.ts';
 import { t } from '../../base/language.ts';
 import type { EndpointsTarget } from '../../doctor/suggest-commands.ts';
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
@@ -108,10 +108,7 @@ export function buildDiagnosisEntry(tools: MenuTools, name: string): Pick<MenuEn
   const inspect = async (before?: DoctorReport) => {
     report = await diagnose(tools, { profile: name }, before);
     if (before !== undefined)
-      for (const line of toTexts(
-        renderComparison({ ...before, matrices: [] }, { ...report, matrices: [] }, tools.prompter.cells),
-      ))
-        io.out(line);
+      for (const line of toTexts(renderChange(before, report, tools.prompter.cells))) io.out(line);
     printReport(tools, report);
   };
   const fix = async (before: DoctorReport) => {

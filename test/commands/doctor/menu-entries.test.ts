@@ -1,0 +1,96 @@
+/** What the entries of the doctor's menu ask of fake services. */
+import { expect, it } from 'vitest';
+import type { DoctorReport } from '../../../components/doctor-services.ts';
+import type { MenuTools } from '../../../src/commands/app/services.ts';
+import { listDoctorEntries } from '../../../src/commands/doctor/menu.ts';
+import type { MenuEntry } from '../../../src/frontends/plain/menu.ts';
+
+const EMPTY: DoctorReport = { title: 'lab', findings: [], summary: [], details: [], commands: [], matrices: [] };
+const finding = { id: 'expired', title: 'It has expired', certainty: 'proved' as const, hosts: ['pi1'] };
+const FAULTY: DoctorReport = { ...EMPTY, findings: [finding], fix: { profile: 'lab', renew: 'due' } };
+const ENDPOINTS = { endpoints: 'known:2379', cacert: '', cert: '', key: '', ssh: '' };
+
+/** @param reports one for each diagnosis @param typed one for each prompt */
+async function open(reports: DoctorReport[], { typed = [] as string[], outcome = 'healthy' } = {}) {
+  const calls: unknown[][] = [];
+  const shown: string[] = [];
+  const note = (result: unknown, ...call: unknown[]) => {
+    calls.push(call);
+    return result;
+  };
+  const tools = {
+    io: { out: (line: string) => shown.push(line), flags: {}, secrets: {}, stdout: {}, stderr: {}, environment: {} },
+    prompter: {
+      cells: 80,
+      print: () => {},
+      text: async (prompt: string) => (shown.push(prompt) && typed.shift()) || '',
+    },
+    services: {
+      listProfiles: async () => [{ name: 'lab' }, { name: 'damaged', problem: 'No profile.' }],
+      operate: async (name: string, operation: object) => note({ outcome }, 'operate', name, operation),
+      doctor: {
+        readEndpoints: () => ENDPOINTS,
+        explain: async (text: string) => note(reports.shift(), 'explain', text),
+        diagnose: async (target: object, ...more: unknown[]) =>
+          note(reports.shift(), 'diagnose', target, ...more.slice(3).filter(Boolean)),
+      },
+    },
+  };
+  const entries = await listDoctorEntries(tools as unknown as MenuTools);
+  /** @returns the labels of the menu that follows the last choice */
+  const choose = async (...labels: string[]) => {
+    let offered: MenuEntry[] = entries;
+    for (const label of labels) {
+      const entry = offered.find((each) => each.label === label);
+      await entry?.run?.();
+      offered = (await entry?.menu?.entries()) ?? [];
+    }
+    return offered.map(({ label }) => label);
+  };
+  return { choose, calls, shown };
+}
+
+it('offers no damaged profile', async () => {
+  expect(await (await open([])).choose()).toEqual(['Paste an error', 'Choose a symptom', 'Diagnose endpoints', 'lab']);
+});
+
+it.each<[string, DoctorReport, string[]]>([
+  ['nothing without a finding', EMPTY, []],
+  ['no fix for manual steps', { ...FAULTY, fix: undefined }, ['All evidence', 'Check again']],
+  ['the fix of a finding', FAULTY, ['All evidence', 'Fix', 'Check again']],
+])('offers %s', async (_, report, expected) => {
+  expect(await (await open([report])).choose('lab')).toEqual(expected);
+});
+
+const DIAGNOSE = ['diagnose', { profile: 'lab' }];
+const OPERATE = ['operate', 'lab', { kind: 'replay', renew: 'due', fixes: FAULTY }];
+
+it.each([
+  ['Fix', 'healthy', [OPERATE, [...DIAGNOSE, FAULTY]]],
+  ['Fix', 'declined', [OPERATE]],
+  ['Check again', '', [DIAGNOSE]],
+])('"%s" compares only after a run that was not declined: %s', async (label, outcome, expected) => {
+  const { choose, calls, shown } = await open([FAULTY, EMPTY], { outcome });
+  await choose('lab', label);
+  expect(calls).toEqual([DIAGNOSE, ...expected]);
+  expect(shown.filter((line) => line !== '')).toEqual(outcome === 'healthy' ? [' ✓ gone: pi1: It has expired'] : []);
+});
+
+it('asks for each field of endpoints; Enter keeps what is known', async () => {
+  const { choose, calls, shown } = await open([EMPTY], { typed: ['', 'ca.crt'] });
+  await choose('Diagnose endpoints');
+  expect(calls).toEqual([['diagnose', { ...ENDPOINTS, cacert: 'ca.crt' }]]);
+  expect(shown.slice(0, 2)).toEqual(['Endpoints [known:2379]: ', 'CA file [none; such as ca.pem]: ']);
+});
+
+it.each<[DoctorReport['inspectable'], 'possible' | 'likely', object[]]>([
+  [{ profile: 'lab' }, 'possible', [{ profile: 'lab' }]],
+  [ENDPOINTS, 'possible', [{ ...ENDPOINTS, endpoints: 'typed:2379' }]],
+  [{ profile: 'lab' }, 'likely', []],
+  [undefined, 'possible', []],
+])('checks %j after a pasted log whose cause is %s', async (inspectable, certainty, targets) => {
+  const pasted = { ...EMPTY, inspectable, findings: [{ ...finding, certainty }] };
+  const { choose, calls } = await open([pasted, EMPTY], { typed: ['', 'first', 'second', '', 'typed:2379'] });
+  await choose('Paste an error', 'Check it');
+  expect(calls).toEqual([['explain', 'first\nsecond'], ...targets.map((target) => ['diagnose', target])]);
+});
