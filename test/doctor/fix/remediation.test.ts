@@ -15,6 +15,13 @@ const finding = (id: string, more: Partial<Finding> = {}): Finding => ({
   fix: { words: [], commands: [] },
   ...more,
 });
+const REPLAYED: Partial<Finding> = { fix: { words: [], commands: [], by: 'replay' } };
+const STALE = {
+  settings: [
+    { flag: 'name', value: 'a', onDisk: 'b' },
+    { flag: 'data-dir', value: '/a' },
+  ],
+};
 const member = (more: object = {}) =>
   ({
     name: 'pi2',
@@ -73,4 +80,17 @@ it.each([
 it('buildRemediation lists the hosts that do not find others by name', () => {
   const findings = [finding('name-unknown', { fix: { words: [], commands: [], by: 'names' } }), finding('disk-full')];
   expect(buildRemediation(evidence(member()), { findings }).names).toEqual(['pi2']);
+});
+
+it.each<[string, Finding[], object, boolean]>([
+  ['a finding says that its settings are not effective', [finding('settings-not-in-force', REPLAYED)], {}, true],
+  ['that finding needs manual steps', [finding('settings-not-in-force')], {}, false],
+  ['a setting differs from its file', [finding('fd-limit')], STALE, true],
+  ['both apply', [finding('settings-not-in-force', REPLAYED)], STALE, true],
+  ['it has another finding', [finding('fd-limit', REPLAYED)], {}, false],
+  ['only another member has a finding', [finding('fd-limit', { hosts: ['pi1'] })], STALE, false],
+])('buildRemediation restarts a member at most once if %s', (_, findings, more, isRestarted) => {
+  expect(buildRemediation(evidence(member(more)), { findings }).restarts).toEqual(
+    isRestarted ? [{ host: 'pi2', reason: 'its files changed after its start' }] : [],
+  );
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { HostFacts } from '../../../src/base/facts.ts';
 import type { DialEvidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
-import { gatherLookups, markFailedNames } from '../../../src/doctor/gather/lookups.ts';
+import { buildFollowUpQuestions, gatherLookups, markFailedNames } from '../../../src/doctor/gather/lookups.ts';
 
 describe('gatherLookups', () => {
   it('resolves each name once, skips addresses and reports failures', async () => {
@@ -50,5 +51,35 @@ describe('a connection that timed out', () => {
       { ...late, url: 'https://pi3.lan:2380' },
     ];
     expect(markFailedNames(dials as DialEvidence[], members)).toMatchObject([{ url: 'https://pi2.lan:2380' }]);
+  });
+});
+
+describe('buildFollowUpQuestions', () => {
+  const members = [
+    {
+      clientUrl: 'https://pi1.lan:2379',
+      peerUrl: 'https://10.0.0.1:2380',
+      files: {
+        'peer-cert': { certificates: [{ dnsNames: ['pi1.lan', '*.lan', 'peer.lan'] }, { dnsNames: ['ca.lan'] }] },
+      },
+      facts: { sources: { '10.0.0.2': '10.0.9.1' } },
+    },
+    { files: {} },
+  ] as unknown as MemberEvidence[];
+  const known = {
+    resolves: { 'pi1.lan': [], 'peer.lan': [] },
+    sources: { '10.0.0.1': '' },
+    reverse: { '10.0.0.1': [], '10.0.9.1': [] },
+  };
+
+  it.each([
+    ['names of URLs and of peer certificates', { resolves: {} }, { names: ['pi1.lan', 'peer.lan'] }],
+    ['routes to addresses', { sources: undefined }, { routes: ['10.0.0.1'] }],
+    ['names of addresses from which members dial', { reverse: undefined }, { reverse: ['10.0.0.1', '10.0.9.1'] }],
+    ['nothing that the host has answered', {}, undefined],
+  ])('asks for %s', (_, missing, expected) => {
+    expect(buildFollowUpQuestions({ ...known, ...missing } as unknown as HostFacts, members)).toEqual(
+      expected && { names: [], routes: [], reverse: [], ...expected },
+    );
   });
 });

@@ -1,0 +1,61 @@
+/** Ports that are no etcd or stop answering, as fake connections. */
+import { Duplex } from 'node:stream';
+import { expect, it } from 'vitest';
+import { inspectPort } from '../../../src/doctor/gather/dial.ts';
+
+const HTTP = 'HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n';
+const SILENT = 'accepts connections but does not answer';
+
+/** An answer for each connection, which closes then; null: it stays silent. */
+it.each<[string, string, (string | null)[], object, string]>([
+  [
+    'an invalid handshake',
+    'https',
+    ['\x16\x03\x03\0\x09'],
+    { stage: 'tls', code: 'CUT_OFF' },
+    'sends an endless or invalid handshake and is not etcd',
+  ],
+  [
+    'silence',
+    'https',
+    [null, null],
+    { stage: 'tls', code: 'ETIMEDOUT', plain: 'silent' },
+    `${SILENT}: etcd may be waiting for its peers (no quorum yet), or something else listens there`,
+  ],
+  ['silence', 'http', [null, null], { stage: 'plain', code: 'ETIMEDOUT', plain: 'silent' }, SILENT],
+  [
+    'half an answer',
+    'http',
+    [HTTP, HTTP],
+    { stage: 'http', code: 'ERR_CUT_OFF', plain: 'http' },
+    'did not finish its answer',
+  ],
+])('reports %s at an %s URL, and closes every connection', async (_, scheme, answers, expected, said) => {
+  const opened: Duplex[] = [];
+  const dial = async () => {
+    const parts = [answers[opened.length] ?? []].flat().flatMap((answer) => [answer, null]);
+    const connection: Duplex = new Duplex({
+      read() {},
+      write(_chunk, _encoding, done) {
+        done();
+        setImmediate(() => parts.splice(0).map((part) => connection.push(part)));
+      },
+    });
+    opened.push(connection);
+    return connection;
+  };
+  const target = { from: 'pi1', to: 'pi2', port: 'client' as const, url: `${scheme}://pi2:2379` };
+  // Only silence has to end by the timeout.
+  const timeouts = { tls: answers.includes(null) ? 1 : 5000 };
+  expect(await inspectPort(target, { credentials: {}, dial, timeouts })).toEqual([
+    {
+      ...target,
+      ...expected,
+      certificate: 'none',
+      chain: [],
+      said: `pi2 port 2379 ${said}`,
+      tookMs: expect.any(Number),
+    },
+  ]);
+  expect(opened.map(({ destroyed }) => destroyed)).toEqual(answers.map(() => true));
+});
