@@ -3,6 +3,7 @@ import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { isWindows } from '../../../src/base/system.ts';
 import { saveCluster, splitPaths } from '../../../src/commands/adopt/adoption.ts';
 import { readCopySecrets } from '../../../src/hosts/copy-secrets.ts';
@@ -64,4 +65,24 @@ it('explains which names a profile can have', async () => {
 
 it('takes a blank in a typed path as part of it', () => {
   expect(splitPaths(' ~/my keys/ca.key, /etc/peer.key ')).toEqual(['~/my keys/ca.key', '/etc/peer.key']);
+});
+
+it('keeps the CA of Vault’s own certificate where the profile names it', async () => {
+  const paths = { config: folder, state: folder, cache: folder, knownHosts: join(folder, 'known_hosts') };
+  const roles = { server: 'etcd', peer: 'etcd', client: 'clients' };
+  const vault = {
+    address: 'https://vault.home:8200',
+    caFile: 'vault-ca.pem',
+    auth: 'token' as const,
+    mount: 'pki',
+    roles,
+  };
+  const saved = await saveCluster(
+    { paths },
+    { file: { ...file, ca: { source: 'vault', vault } }, adopted, vaultCa: CERTIFICATE },
+    'homelab',
+  );
+  const caFile = join(folder, 'homelab', 'vault-ca.pem');
+  expect(parse(await readFile(saved, 'utf8')).ca).toEqual({ source: 'vault', vault: { ...vault, caFile } });
+  expect(await readFile(caFile, 'utf8')).toBe(CERTIFICATE);
 });

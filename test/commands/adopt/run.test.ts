@@ -1,6 +1,9 @@
 /** `adopt` of a cluster on hosts in memory: what it says, and the profile that it saves. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { KEYS } from '../../../src/ca/vault/host-renewal.ts';
+import { RENEWAL } from '../../../src/etcd/host-timers.ts';
+import { LOGIN_FILE } from '../../../src/plan/host-renewal.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { ForeignCluster } from './foreign-cluster.ts';
@@ -95,4 +98,46 @@ it('recovers a cluster that etcd-wizard built: its name, its timers, the passwor
   await expect(shown.join('\n')).toMatchFileSnapshot('run-recovered.txt');
   const state = new ClusterState(join(cluster.path, '.local/state/etcd-wizard'), 'garage');
   expect(await state.copies.read()).toEqual({ password: 'correct horse' });
+});
+
+it('looks for the CA’s key on the hosts of the first start, as far as they let it in', async () => {
+  const authority = await makeAuthority();
+  const server = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.1'] });
+  const initial = '--initial-cluster=pi1=https://127.0.0.1:2380,pi2=https://127.0.0.2:2380';
+  const flags = [`--cert-file=${SSL}/server.pem`, `--trusted-ca-file=${SSL}/ca.pem`, '--client-cert-auth', initial];
+  for (const name of ['pi1', 'pi2'] as const) {
+    cluster.start(name, { scheme: 'https', flags });
+    cluster.hosts[name].files.set(`${SSL}/ca.pem`, { text: authority.caPem });
+  }
+  pi2.files.set(`${SSL}/ca-key.pem`, { text: authority.caKeyPem });
+  await cluster.serve(LISTED, { pair: { cert: server.certificatePem, key: server.keyPem } });
+  const shown = [await cluster.adopt('--name found'), await cluster.showProfile('found')];
+  pi2.refusesLogins = true;
+  shown.push(await cluster.adopt('--name gone'));
+  await expect(shown.join('\n')).toMatchFileSnapshot('run-initial.txt');
+});
+
+it('reads from a host that renews its certificates how it logs in to Vault', async () => {
+  const authority = await makeAuthority();
+  const server = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.1'] });
+  const client = await authority.issue({ role: 'client' });
+  cluster.start('pi1', {
+    scheme: 'https',
+    flags: [`--cert-file=${SSL}/server.pem`, `--trusted-ca-file=${SSL}/ca.pem`],
+  });
+  const pairs = ['server', 'peer', 'client'].map((name) => `${name}|pki/sign/${name}s||${KEYS['ecdsa-p384']}`);
+  for (const [path, text] of Object.entries({
+    [`${SSL}/ca.pem`]: authority.caPem,
+    [`${SSL}/client.pem`]: client.certificatePem,
+    [`${SSL}/client-key.pem`]: client.keyPem,
+    [RENEWAL.settings]: 'host=vault.home:8200\nlogin=auth/approle/login\nvalidity=2592000\n',
+    [`${RENEWAL.folder}/pairs`]: pairs.join('\n'),
+    [`${RENEWAL.folder}/vault-ca.pem`]: authority.caPem,
+    // As the script prints it.
+    [LOGIN_FILE]: 'role-pi1\n',
+  }))
+    pi1.files.set(path, { text });
+  await cluster.serve({ '127.0.0.1': 'pi1' }, { pair: { cert: server.certificatePem, key: server.keyPem } });
+  const shown = [await cluster.adopt('--name vault'), await cluster.showProfile('vault')];
+  await expect(shown.join('\n')).toMatchFileSnapshot('run-vault.txt');
 });
