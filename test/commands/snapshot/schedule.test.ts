@@ -1,0 +1,33 @@
+/** What `snapshot schedule` adds to a run. */
+import { expect, it } from 'vitest';
+import { buildScheduleRequest, type ScheduleOptions } from '../../../src/commands/snapshot/schedule.ts';
+import { RequestHome, runAround } from '../../operations/request-home.ts';
+
+const home = new RequestHome();
+const NEXT = ['To see what the hosts have saved:', '  etcd-wizard snapshot list lab'];
+
+it.each<[ScheduleOptions, 'healthy' | 'declined', string[]]>([
+  [{ every: '12h' }, 'healthy', NEXT],
+  [{ copyTo: 'none' }, 'healthy', NEXT],
+  [{ every: '12h' }, 'declined', []],
+  [{ off: true }, 'healthy', []],
+])(
+  '%j asks for no access to the copies, and names the list if snapshots are saved: %s',
+  async (options, outcome, next) => {
+    await home.load('snapshots: { every: 1d, keep: 3, copies: { to: /mnt/disk } }');
+    const request = await buildScheduleRequest(home.io(), 'lab', options);
+    const { end, requests } = await runAround(request, [outcome]);
+    expect(end).toEqual({ outcome, summary: ['(its summary)', ...next] });
+    expect(requests).toEqual([request]);
+    expect(request).not.toHaveProperty('copySecrets');
+  },
+);
+
+it('plans copies without their password', async () => {
+  await home.load();
+  expect(await buildScheduleRequest(home.io(), 'lab', { copyTo: '/mnt/disk', dryRun: true })).toMatchObject({
+    copySecrets: { password: '' },
+    edit: { when: 'planned' },
+    profile: { profile: { snapshots: { every: '1d', keep: 7, copies: { to: '/mnt/disk' } } } },
+  });
+});
