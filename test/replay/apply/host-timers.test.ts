@@ -5,10 +5,11 @@ import { BOOT } from '../../../src/hosts/scripts/boot.ts';
 import { COPY_FILE } from '../../../src/plan/host-copies.ts';
 import { SECRET_FILE } from '../../../src/plan/host-notify.ts';
 import type { HostTimerFiles } from '../../../src/plan/types.ts';
-import { setUpHostNotices, setUpHostSnapshots } from '../../../src/replay/apply/host-timers.ts';
+import { setUpHostNotices, setUpHostRenewal, setUpHostSnapshots } from '../../../src/replay/apply/host-timers.ts';
 import type { ApplyContext } from '../../../src/replay/options.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { answeringHost } from '../../hosts/answering-host.ts';
+import { formatOutcome, settle } from '../outcome.ts';
 
 /** Text by path. */
 type Files = Record<string, string>;
@@ -77,4 +78,32 @@ it('copies to a disk fail only if every host reports that it has none', async ()
   await setUp(setUpHostSnapshots, { pi1: absent, pi2: absent, pi3: copied });
   // Another host may have the disk, and is set up later.
   await setUp(setUpHostSnapshots, { pi1: absent, pi2: absent });
+});
+
+it.each([
+  ['renewal', 'renew.sh', setUpHostRenewal, ['systemctl enable --now a.timer']],
+  ['messages', 'watch.sh', setUpHostNotices, ['rc-service crond start']],
+  ['snapshots', 'save.sh', setUpHostSnapshots, []],
+  ['copies', 'copy.sh', setUpHostSnapshots, []],
+])('a host whose first run for %s fails names the last line of %s', async (_, failing, work, start) => {
+  const calls: unknown[] = [];
+  const host = answeringHost('pi1', (script, { args, input, timeoutMs }) => {
+    const manifest = String(input)
+      .split(/[\0\n]/)
+      .filter((line) => /^(folder|set|own|file)\t|^the-login$/.test(line));
+    calls.push(script === BOOT ? manifest.join(', ').replaceAll('\t', ' ') : { script, args, timeoutMs });
+    return script.includes(`"$1"/${failing}`) ? { code: 1, stdout: 'first\nIt is refused.\n' } : {};
+  });
+  const context = {
+    profile: profileOf({ snapshots: { every: '1d', copies: { to: '/mnt/usb' } } }),
+    source: { getHostLogin: async () => 'the-login' },
+    notifySecret: '',
+    copySecrets: { password: '' },
+    transports: new Map([['pi1', host]]),
+    touched: new Set(),
+    emit: () => undefined,
+  } as unknown as ApplyContext;
+  const files = failing === 'copy.sh' ? [{ path: COPY_FILE, text: '', mode: 0o755 }] : [];
+  const end = await settle(work(context, { host: 'pi1', files, start } as never));
+  expect(formatOutcome({ calls, ...end })).toMatchSnapshot();
 });

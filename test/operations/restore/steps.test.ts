@@ -1,0 +1,33 @@
+/** What a restore records on its way, and what it has hosts do. */
+import { expect, it } from 'vitest';
+import { createRestore } from '../../../src/operations/restore/operation.ts';
+import type { ApplyContext } from '../../../src/replay/options.ts';
+import { answeringHost } from '../../hosts/answering-host.ts';
+import { RequestHome } from '../request-home.ts';
+import { RESTORE } from './request.ts';
+
+const { state } = new RequestHome();
+
+it('a restore can be given up until its first members stop, and its data counts once it is over', async () => {
+  const { begin, beforeRound, conclude } = createRestore({ ...RESTORE, memberIds: ['a1'] });
+  const { checksum, token, begunAt, command } = RESTORE;
+  await begin?.({ state } as never, new Map());
+  await beforeRound?.(state, 0);
+  expect((await state.read()).restore).toEqual({ checksum, token, begunAt, command });
+  await beforeRound?.(state, 1);
+  expect((await state.read()).restore?.exchanges).toBe(true);
+  const resolved = { token, versions: {} };
+  expect(await conclude?.({ state } as never, { resolved } as never)).toEqual([]);
+  expect(await state.read()).toMatchObject({ resolved, memberIds: ['a1'] });
+});
+
+it('the new data is put in place, or the host’s reason is shown', async () => {
+  const host = answeringHost('pi1', (_, { args }) => ({ code: 1, stdout: `@! no ${args?.join('|')}` }));
+  const context = { transports: new Map([['pi1', host]]), touched: new Set(), emit() {} } as unknown as ApplyContext;
+  const action = { host: 'pi1', folder: '/new', dataDir: '/data' };
+  await expect(createRestore(RESTORE).steps?.['snapshot-place']?.(context, action as never)).rejects.toMatchObject({
+    message: 'pi1: the new data could not be put into /data.',
+    step: 'exchange the data',
+    why: 'No /new|/data|.',
+  });
+});
