@@ -140,6 +140,17 @@ describe('a CA that etcd-wizard did not make', () => {
     }
   });
 
+  it('above an intermediate CA is examined only until that one is made, or while something is signed', () => {
+    const { input } = newWorld({
+      ca: { ...DEDICATED, existing: { certFile: 'ca.pem', keyFile: 'ca.key', intermediate: true } },
+    });
+    const plan = planCluster(input);
+    const nothing = { ...plan, actions: [] };
+    expect(needsAuthority(input, nothing)).toBe(true);
+    input.state.ca.client = { certificatePem: '', hasKey: true };
+    expect([nothing, plan].map((each) => needsAuthority(input, each))).toEqual([false, true]);
+  });
+
   it('is examined when the profile names another one, also if nothing is signed', () => {
     const { input } = running(DEDICATED);
     input.state.caPlace = formatCaPlace(input.profile);

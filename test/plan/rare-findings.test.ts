@@ -1,0 +1,144 @@
+/** Findings for rarer states of CAs and hosts, with their whole texts. */
+import { expect, it } from 'vitest';
+import { planCluster } from '../../src/plan/plan.ts';
+import type { Plan } from '../../src/plan/types.ts';
+import { planMembers } from '../operations/plans.ts';
+import { factsOf, fakeCa, healthyWorld, newWorld, rootFile, stopMember, stopsOf, type World } from './fixtures.ts';
+import { adoptedWorld } from './worlds.ts';
+
+const change = (world: World, ...changes: ((world: World) => unknown)[]): World => {
+  for (const each of changes) each(world);
+  return world;
+};
+const plan = (...given: Parameters<typeof change>) => planCluster(change(...given).input);
+
+const loseKeys = ({ input: { state } }: World) => {
+  for (const anchor of ['client', 'peer'] as const)
+    state.ca[anchor] = { certificatePem: fakeCa(anchor), hasKey: false };
+};
+const recover = ({ input: { state } }: World) => (state.adopted = {});
+const takeOver = ({ input }: World) => (input.takeOver = ['pi1']);
+/** pi1 has a member of the cluster "attic". */
+const withAttic = (runs: boolean) => (world: World) => {
+  const attic = healthyWorld({ name: 'attic' });
+  if (!runs) stopMember(attic, 'pi1');
+  const { files, etcdProcesses } = factsOf(attic, 'pi1');
+  const conf = '/etc/etcd/etcd.conf';
+  Object.assign(factsOf(world, 'pi1'), { files: { [conf]: files[conf] }, etcdProcesses });
+};
+const runRelease = (version: string) => (world: World) => {
+  for (const { etcdProcesses } of world.input.facts) for (const process of etcdProcesses) process.version = version;
+};
+const lose = (world: World) => {
+  stopMember(world, 'pi3');
+  for (const folder of Object.values(factsOf(world, 'pi3').dataDirs))
+    Object.assign(folder, { hasWal: false, empty: true });
+};
+const ONE = { hosts: [{ name: 'pi1', address: '10.0.11.1', ssh: { user: 'pi', host: 'kitchen' } }] };
+const LEAVES = { leavingId: 'pi3' };
+const retires = newWorld().input.profile.hosts[2];
+const LIMITED = { certificates: { clients: [{ commonName: 'root' }, { commonName: 'app', access: [] }] } };
+
+/** Ids of the findings that are compared. */
+it.each<[string, ids: string, () => Plan]>([
+  ['an adopted CA without its key', 'ca-key-missing', () => plan(adoptedWorld(), loseKeys)],
+  ['a recovered profile without keys', 'ca-key-missing', () => plan(healthyWorld(), loseKeys, recover)],
+  ['a recovered profile with a login', 'ca-key-missing', () => plan(healthyWorld(ONE), loseKeys, recover)],
+  ['a member of another cluster that may be stopped', 'take-over', () => plan(newWorld(), withAttic(true), takeOver)],
+  [
+    'the files of another cluster that may be replaced',
+    'other-cluster',
+    () => plan(newWorld(), withAttic(false), takeOver),
+  ],
+  [
+    'limited clients on a release that does not keep to the limits',
+    'users-on',
+    () =>
+      plan(newWorld(LIMITED), ({ input }) =>
+        input.facts.map(({ etcd }) => Object.assign(etcd ?? {}, { version: '3.5.16' })),
+      ),
+  ],
+  [
+    'a member that leaves while its host and another one are off',
+    'member-change former-host-off members-off',
+    () =>
+      planMembers(
+        change(healthyWorld(), ({ input }) => input.profile.hosts.splice(1)),
+        { ...LEAVES, retires, skipped: ['pi2'] },
+      ),
+  ],
+  [
+    'a member that is replaced although it works',
+    'member-change replaces-healthy',
+    () => planMembers(healthyWorld(), { ...LEAVES, joins: 'pi3', leavingServes: true }),
+  ],
+  [
+    'a change of members on a faulty release that was there before',
+    'release-breaks-members',
+    () =>
+      planMembers(change(healthyWorld({ etcd: { install: 'present' } }), lose, runRelease('3.6.2')), {
+        ...LEAVES,
+        joins: 'pi3',
+      }),
+  ],
+  [
+    'a new member for adopted ones without TLS',
+    'adopted-first',
+    () => planMembers(adoptedWorld(), { leavingId: '3', joins: 'pi3' }),
+  ],
+  [
+    'a new member for a control plane',
+    'control-plane-members',
+    () => {
+      const world = adoptedWorld();
+      for (const member of Object.values(world.input.state.adopted ?? {})) member.isControlPlane = true;
+      return planMembers(world, { leavingId: '3', joins: 'pi3' });
+    },
+  ],
+])('%s: %s', (_, ids, make) => {
+  const all = make().findings;
+  const findings = all.filter(({ id }) => ids.split(' ').includes(id));
+  expect(findings.map(({ id }) => id).join(' '), all.map(({ id }) => id).join()).toBe(ids);
+  const lines = findings.flatMap(({ severity, hosts, what, why, remedy }) => [
+    `${severity} [${hosts}]`,
+    what,
+    why,
+    ...remedy,
+  ]);
+  expect(`\n${lines.join('\n')}\n`).toMatchSnapshot();
+});
+
+it.each([
+  ['etcd', 'root', '700', false],
+  ['etcd', 'root', '500', true],
+  ['root', 'etcd', '770', false],
+  ['root', 'etcd', '750', true],
+  ['root', 'root', '777', false],
+  ['root', 'root', '775', true],
+])(
+  'a folder of %s:%s with mode %s above a separate log has to be opened to etcd: %s',
+  (owner, group, mode, isOpened) => {
+    const world = newWorld({ etcd: { walDir: '/mnt/fast/wal' } });
+    factsOf(world, 'pi1').files['/mnt/fast'] = rootFile('/mnt/fast', undefined, {
+      kind: 'folder',
+      owner,
+      group,
+      mode: Number.parseInt(mode, 8),
+    });
+    expect(plan(world).actions.some(({ id }) => id === 'log-parent:pi1')).toBe(isOpened);
+  },
+);
+
+it.each([
+  ['return', '/usr/local/bin/etcd', true],
+  ['return', '/usr/bin/etcd', false],
+  [undefined, '/usr/local/bin/etcd', false],
+] as const)('with packages: %s, the links to %s are taken away: %s', (packages, path, returns) => {
+  const world = healthyWorld();
+  world.input.allowed = { packages, undoesUpgrade: true };
+  factsOf(world, 'pi1').etcd = { path, version: '3.5.36' };
+  expect(stopsOf(plan(world))).toBe('');
+  const step = plan(world).actions.find(({ id }) => id === 'return-to-package:pi1');
+  if (returns) expect(step).toMatchSnapshot();
+  else expect(step).toBeUndefined();
+});
