@@ -88,6 +88,21 @@ describe('explainText', () => {
     expect(findingsOf([...older, ...newer, ...START.map((row) => at('12:00:00', row))])).toEqual([]);
   });
 
+  it.each([
+    [6, true],
+    [7, false],
+  ])('takes a leader that is lost and elected %i times for restarts: %s', (count, isOver) => {
+    const election = [line('1a lost leader 2b at term 2'), line('1a elected leader 2b at term 3', {}, 'info')];
+    expect(findingsOf(Array.from({ length: count }, () => election).flat()).length === 0).toBe(isOver);
+  });
+
+  it('reports an error after a stop and a new start, although another stop follows', () => {
+    const failed = line('failed to reach the peer URL', { 'remote-member-id': '4d', error: REFUSED });
+    const [signal = '', , , closed = ''] = STOP;
+    expect(findingsOf([signal, failed, closed])).toEqual([]);
+    expect(findingsOf([signal, ...START, failed, closed])).toContain('member-down');
+  });
+
   it('reports a refused certificate although the members are connected', () => {
     const error = 'x509: certificate is valid for 10.0.0.1, not 10.0.0.13';
     const row = peer('2b', 'prober detected unhealthy status', error);

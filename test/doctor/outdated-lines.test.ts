@@ -1,0 +1,96 @@
+/** Each limit after which a line is over, from both sides. Times are milliseconds before the inspection. */
+import { describe, expect, it } from 'vitest';
+import type { Evidence, LogLine, MemberEvidence } from '../../src/doctor/evidence.ts';
+import { dropOutdatedLines } from '../../src/doctor/outdated-lines.ts';
+import { down } from './rules/break.ts';
+import { healthy, NOW } from './rules/cluster.ts';
+
+type Alter = (pi1: MemberEvidence, evidence: Evidence) => void;
+type Row = [what: string, limit: number, line: Partial<LogLine>, alter?: Alter];
+
+/** Whether a line of pi1 is kept that was logged for a minute, and for the last time so long ago. */
+async function isKept(age: number, line: Partial<LogLine>, ...changes: (Alter | undefined)[]): Promise<boolean> {
+  const { evidence } = await healthy();
+  const [pi1] = evidence.members;
+  if (pi1 === undefined) throw new Error('no member');
+  delete pi1.clock;
+  for (const alter of changes) alter?.(pi1, evidence);
+  const times = { at: NOW - age - 60_000, lastAt: NOW - age };
+  const usual = { host: 'pi1', program: 'etcd', message: 'a', error: '', fields: {}, raw: 'a', count: 3 } as const;
+  return dropOutdatedLines({ ...evidence, lines: [{ ...usual, ...times, ...line }] }).lines.length === 1;
+}
+
+const started =
+  (age: number, restarts = 0): Alter =>
+  ({ process }) =>
+    void Object.assign(process ?? {}, { startedAt: NOW - age, restarts });
+const skewed =
+  (skewMs: number, alter?: Alter): Alter =>
+  (pi1, evidence) => {
+    pi1.clock = { skewMs, errorMs: 1 };
+    alter?.(pi1, evidence);
+  };
+const REFUSAL = { message: 'rejected connection' };
+
+describe('in a healthy cluster', () => {
+  const isWell: Alter = (_pi1, evidence) => {
+    evidence.dials = evidence.dials.filter(({ stage }) => stage === 'ok');
+  };
+
+  it.each<Row>([
+    ['any line', 30_000, {}],
+    ['a line of a clock that is ahead', 25_000, {}, skewed(5000)],
+    ['a line of a start', 17_000, {}, started(20_000)],
+    ['a line of another member’s start', 22_000 - 10, { host: 'pi2' }, skewed(5000, started(20_000))],
+    [
+      'a line before a replay',
+      10_000,
+      {},
+      (_pi1, evidence) => void Object.assign(evidence, { changedAt: NOW - 10_000 }),
+    ],
+  ])('%s is over after %i ms', async (_what, limit, line, alter) => {
+    expect([await isKept(limit, line, isWell, alter), await isKept(limit + 1, line, isWell, alter)]).toEqual([
+      true,
+      false,
+    ]);
+  });
+
+  it.each<[string, Partial<LogLine>, boolean]>([
+    ['two occurrences', { count: 2 }, false],
+    ['three within 4999 ms', { at: NOW - 4999 }, false],
+    ['three within 5000 ms', { at: NOW - 5000 }, true],
+    ['three without a time', { at: undefined, lastAt: undefined } as never, true],
+  ])('%s are a fault: %j, %s', async (_what, line, kept) => {
+    expect(await isKept(0, line, isWell)).toBe(kept);
+  });
+});
+
+describe('beside a member that is down', () => {
+  const isFaulty: Alter = (_pi1, evidence) => down(evidence, evidence.members[2] as MemberEvidence);
+  const peer = (side: 'dialler' | 'acceptor', remote: string) => ({ side, port: 'peer', remote }) as const;
+
+  it.each<Row>([
+    ['a repeated line', 600_000, {}],
+    ['a line of an earlier process', 20_000, {}, started(20_000)],
+    ['a line before the last restart, 30 s ago', 30_001, {}, started(30_001, 4)],
+    ['a line of a process that is restarted again and again', 600_000, {}, started(30_000, 4)],
+    ['a line of systemd before the start', 600_000, { program: 'systemd' }, started(20_000)],
+    ['a failed dial of that member', 90_000, peer('dialler', '10.0.20.13')],
+    ['a refusal of an unknown host', 150_000, peer('acceptor', '10.0.20.99')],
+    ['a failed dial that works now', 10_000, peer('dialler', '10.0.20.12')],
+    ['a refusal of a member that is accepted now', 10_000, peer('acceptor', '10.0.20.12')],
+    ['a single visit', 5000, { ...REFUSAL, at: NOW - 9999 }],
+  ])('%s is over after %i ms', async (_what, limit, line, alter) => {
+    expect([await isKept(limit, line, isFaulty, alter), await isKept(limit + 1, line, isFaulty, alter)]).toEqual([
+      true,
+      false,
+    ]);
+  });
+
+  it.each<[string, Partial<LogLine>]>([
+    ['a line that was not repeated', { count: 2 }],
+    ['a line of the member that is down', { host: 'pi3' }],
+  ])('%s stays', async (_what, line) => {
+    expect(await isKept(3_600_000, line, isFaulty)).toBe(true);
+  });
+});
