@@ -79,7 +79,6 @@ export function sendRequest(
         chunks.push(chunk);
       });
       incoming.once('error', fail);
-      incoming.once('aborted', () => fail({ code: 'ECONNRESET' }));
       incoming.once('end', () => {
         clearTimeout(timer);
         resolve({
