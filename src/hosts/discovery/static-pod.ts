@@ -45,7 +45,13 @@ export function parseManifest(path: string, text: string): (LaunchConfig & { pod
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false });
   if (document.errors.length > 0) return undefined;
-  const pod: unknown = document.toJS({ maxAliasCount: 0 });
+  let pod: unknown;
+  try {
+    pod = document.toJS({ maxAliasCount: 0 });
+  } catch {
+    // A manifest with aliases counts as none, as in readStaticPod.
+    return undefined;
+  }
   const containers = toArray(getField(getField(pod, 'spec'), 'containers'));
   const index = containers.findIndex(
     (each) =>

@@ -38,6 +38,13 @@ describe('parseManifest', () => {
     },
   );
 
+  it.each([
+    ['an alias', 'spec: { containers: [{ name: &name etcd, command: [*name] }] }'],
+    ['too many levels', `a: ${'['.repeat(502)}${']'.repeat(502)}\nspec: { containers: [{ command: [etcd] }] }`],
+  ])('does not read a manifest with %s', (_what, text) => {
+    expect(parseManifest('/m/etcd.yaml', text)).toBeUndefined();
+  });
+
   it('begins with etcd where the image does', () => {
     expect(
       parse({ command: undefined, args: ['--name=a'], image: 'quay.io/coreos/etcd:v3.5.16' })?.command.map(
