@@ -4,6 +4,7 @@ import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { quote } from '../base/quote.ts';
 import { LOGIN_KEY_SCRIPT } from './scripts/login-key.ts';
 import type { Transport } from './transport.ts';
 
@@ -32,7 +33,7 @@ export async function findOrCreateLoginKey(environment: NodeJS.ProcessEnv): Prom
     // Never replaced: it may be the way into other hosts.
     if (isThere)
       throw new WizardError('state', t`The public half of ${path} is missing.`, {
-        next: [t`Write it again, then repeat this:`, `ssh-keygen -y -f ${path} > ${path}.pub`],
+        next: [t`Write it again, then repeat this:`, `ssh-keygen -y -f ${quote(path)} > ${quote(`${path}.pub`)}`],
       });
   }
   const pair = await createLoginKeyPair(`${environment.USER ?? userInfo().username}@etcd-wizard`);

@@ -1,10 +1,10 @@
 /** The SSH key that the wizard makes for users who have none. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { allowLoginKey, findOrCreateLoginKey } from '../../src/hosts/login-key.ts';
+import { allowLoginKey, findOrCreateLoginKey, readPublicKey } from '../../src/hosts/login-key.ts';
 import { answeringHost } from './answering-host.ts';
 
 test('is made again if it cannot be read, as some keys that ssh2 generates', async () => {
@@ -17,6 +17,8 @@ test('is made again if it cannot be read, as some keys that ssh2 generates', asy
   expect(generate.mock.calls.length).toBeGreaterThan(1);
   expect(ssh2.utils.parseKey(readFileSync(path))).not.toBeInstanceOf(Error);
   expect(publicKey).toMatch(/^ssh-ed25519 \S+ pi@etcd-wizard$/);
+  expect(await readPublicKey(readFileSync(path, 'utf8'), 'pi@etcd-wizard')).toBe(publicKey);
+  await expect(readPublicKey('broken', '')).rejects.toThrow('Unsupported key format');
 });
 
 test('is put on a host, or the host’s first word is told', async () => {
@@ -32,4 +34,19 @@ test('is put on a host, or the host’s first word is told', async () => {
     host: 'pi1',
     why: 'No space left on device',
   });
+});
+
+test('is not replaced if its public half is missing; the command for that has the path in quotes', async () => {
+  const home = mkdtempSync(join(tmpdir(), 'login key-'));
+  onTestFinished(() => rmSync(home, { recursive: true, force: true }));
+  const path = join(home, '.ssh/id_rsa');
+  mkdirSync(join(home, '.ssh'));
+  writeFileSync(path, 'mine');
+  await expect(findOrCreateLoginKey({ HOME: home })).rejects.toMatchObject({
+    code: 'state',
+    message: `The public half of ${path} is missing.`,
+    next: ['Write it again, then repeat this:', `ssh-keygen -y -f '${path}' > '${path}.pub'`],
+  });
+  writeFileSync(`${path}.pub`, 'ssh-rsa AAAA pi \r\nmore\n');
+  expect(await findOrCreateLoginKey({ HOME: home })).toEqual({ path, publicKey: 'ssh-rsa AAAA pi', isNew: false });
 });
