@@ -190,6 +190,8 @@ it.each([
     'package\tapk\taarch64\nlists\tthere\napkavailable\tERROR: unable to select packages:\napkavailable\t  etcd (no such package):',
     { manager: 'apk', none: true },
   ],
+  // Without lists apk knows no package at all.
+  ['package\tapk\taarch64\napkavailable\t  etcd (no such package):', { manager: 'apk' }],
   // Something else is wrong there; the installation will say what.
   ['package\tapk\taarch64\nlists\tthere\napkavailable\tERROR: unable to select packages:', { manager: 'apk' }],
 ])('parseFacts finds the installed or available etcd package: %j', (body, expected) => {

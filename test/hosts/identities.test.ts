@@ -1,10 +1,11 @@
 /** Which keys a login tries, in which order, and with whom they sign: files and an agent in memory. */
-import { writeFileSync } from 'node:fs';
+import { generateKeyPairSync as generatePem } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import ssh2, { type ParsedKey } from 'ssh2';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { Identities } from '../../src/hosts/identities.ts';
 import { Prompter } from '../../src/hosts/prompter.ts';
 import type { SshTarget } from '../../src/hosts/ssh-target.ts';
@@ -59,8 +60,9 @@ async function list(
   names: readonly string[],
   more: Partial<SshTarget> = {},
   from: 'profile' | 'config' | 'default' = 'config',
+  secret: () => Promise<string | undefined> = async () => undefined,
 ) {
-  const prompter = new Prompter({ acceptHostKey: async () => false, secret: async () => undefined });
+  const prompter = new Prompter({ acceptHostKey: async () => false, secret });
   const notes: string[] = [];
   const identityFiles = names.map((name) => ({ path: join(folder, name), from }));
   const target = { ...targetOf('pi1.home'), identityFiles, ...more };
@@ -122,4 +124,25 @@ it('the agent signs with its keys, RSA with the hash that the host wants', async
   expect(await verify(1, first.key)).toBe(true);
   expect(await verify(3, rsa.key, 'sha512')).toBe(true);
   expect(signed).toEqual(['first', 'rsa sha512']);
+});
+
+it('a key in the old encrypted form needs its passphrase to be offered, unless its public half is beside it', async () => {
+  const passphrase = 'Quitte-7-Kiesel';
+  const { privateKey } = generatePem('ec', { namedCurve: 'prime256v1' });
+  const pem = privateKey.export({ type: 'sec1', format: 'pem', cipher: 'aes-128-cbc', passphrase });
+  writeFileSync(join(folder, 'old'), pem);
+  const secret = vi.fn(async () => passphrase);
+  const offer = async () => (await list(['old'], {}, 'config', secret)).identities[0]?.publicKey();
+  const key = await offer();
+  expect([key?.type, secret.mock.calls.length]).toEqual(['ecdsa-sha2-nistp256', 1]);
+  writeFileSync(join(folder, 'old.pub'), `${key?.type} ${key?.getPublicSSH().toString('base64')}\n`);
+  expect([(await offer())?.getPublicSSH(), secret.mock.calls.length]).toEqual([key?.getPublicSSH(), 1]);
+});
+
+it('a default key that cannot be read is noted', async () => {
+  mkdirSync(join(folder, 'folder'));
+  expect(await list(['folder'], {}, 'default')).toMatchObject({
+    labels: [],
+    notes: [expect.stringMatching(/^folder: EISDIR/)],
+  });
 });

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { measureFsync } from '../../src/hosts/disk.ts';
 import { buildChildEnvironment, createLocalTransport } from '../../src/hosts/local.ts';
 import { DISK_SCRIPT } from '../../src/hosts/scripts/disk.ts';
+import { pretendPlatform } from '../setup/platform.ts';
 import { shells, temporary } from './shells.ts';
 
 let folder: string;
@@ -49,6 +50,18 @@ describe('exec on this machine', () => {
     expect(stdout.toString()).toContain('PATH=');
     expect(stdout.toString()).not.toContain('leak');
     expect(buildChildEnvironment({})).toHaveProperty('PATH');
+  });
+
+  it('keeps only what programs need of the environment on Windows', () => {
+    const kept = { Path: 'C:\\bin', PATHEXT: '.EXE', SystemRoot: 'C:\\Windows', TEMP: 'a', TMP: 'b', USERPROFILE: 'c' };
+    pretendPlatform('win32');
+    expect(buildChildEnvironment({ ...kept, ETCD_NAME: 'pi1', MY_PATH: 'd', PATHS: 'e' })).toEqual(kept);
+  });
+
+  it('reports a missing shell', async () => {
+    vi.stubEnv('PATH', folder);
+    const error = { code: 'remote', message: 'sh could not be started', why: 'spawn sh ENOENT' };
+    await expect(transport.exec('true')).rejects.toMatchObject(error);
   });
 
   it('passes a stream on, and reports that it broke', async () => {

@@ -1,6 +1,7 @@
 /** What is made of the lock script's answers; lock.system.test.ts runs the script. */
 import { describe, expect, it } from 'vitest';
 import { takeLock } from '../../src/hosts/lock.ts';
+import { LOCK_LOST } from '../../src/hosts/scripts/lock.ts';
 import { answeringHost } from './answering-host.ts';
 
 interface Answer {
@@ -19,7 +20,7 @@ function prepare(...answers: Answer[]) {
   });
   const take = (hasEnded?: (run: string) => boolean) =>
     takeLock(host, { cluster: 'homelab', owner: 'pat', staleAfterMs: 600_000, ...(hasEnded && { hasEnded }) });
-  return { take, asked };
+  return { take, asked, host };
 }
 
 describe('a lock', () => {
@@ -31,6 +32,29 @@ describe('a lock', () => {
     await lock.refresh();
     await lock.release();
     expect(asked).toEqual(['take', 'refresh', 'release']);
+  });
+
+  it('guards commands: one that finds it lost names the run that has it now', async () => {
+    const { take } = prepare({ stdout: 'taken\n' }, { code: 1 }, { code: LOCK_LOST }, { code: 2, stdout: 'held\n' });
+    const { transport } = await take();
+    expect((await transport.exec('false')).code).toBe(1);
+    await expect(transport.exec('true')).rejects.toMatchObject({
+      code: 'locked',
+      message: 'pi1: the lock was taken over by another run',
+      why: expect.stringMatching(/ held by an unknown user, for the cluster of an unknown name\.$/),
+    });
+  });
+
+  it('leaves privileges, dials and the end to the host’s own transport', async () => {
+    const { take, host, asked } = prepare({ stdout: 'taken\n' });
+    const note = async (...values: unknown[]) => void asked.push(JSON.stringify(values));
+    Object.assign(host, { privilege: 'none', dial: note, close: note });
+    const { transport } = await take();
+    expect(transport.privilege).toBe('none');
+    transport.privilege = 'sudo';
+    await transport.dial('pi2', 2379, { timeoutMs: 5 });
+    await transport.close();
+    expect([host.privilege, ...asked]).toEqual(['sudo', 'take', '["pi2",2379,{"timeoutMs":5}]', '[]']);
   });
 
   it('names the run that holds it', async () => {

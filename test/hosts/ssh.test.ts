@@ -1,0 +1,192 @@
+/** The transport over a fake connection: limits of sessions and dials, losses, and the password before a payload. */
+import { EventEmitter } from 'node:events';
+import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { WizardError } from '../../src/base/errors.ts';
+import { ChannelRefused, type SshConnection } from '../../src/hosts/channel.ts';
+import { PASSWORD_RIGHT } from '../../src/hosts/privilege.ts';
+import { Prompter } from '../../src/hosts/prompter.ts';
+import { SshTransport } from '../../src/hosts/ssh.ts';
+import { targetOf } from './target.ts';
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 }));
+afterEach(() => void vi.useRealTimers());
+
+const settle = () => vi.advanceTimersByTimeAsync(0);
+const explain = (error: WizardError) => error.toJSON().error;
+
+/** Commands and dials go on until the test ends them. */
+class FakeConnection extends EventEmitter implements SshConnection {
+  readonly calls: string[] = [];
+  readonly running: { input: Promise<string>; end(code: number): void; lose(): void }[] = [];
+  readonly dials: (() => void)[] = [];
+  maxSessions = 99;
+  #open = 0;
+
+  async start(_command: string, createLostError: () => WizardError) {
+    const isRefused = this.#open >= this.maxSessions;
+    this.calls.push(`${isRefused ? 'refused' : 'started'} at ${Date.now()}`);
+    if (isRefused) throw new ChannelRefused('open failed');
+    this.#open += 1;
+    const stdin = new PassThrough();
+    const ended = new Promise<{ code: number }>((resolve, reject) => {
+      this.running.push({
+        input: text(stdin),
+        end: (code) => resolve({ code }),
+        lose: () => reject(createLostError()),
+      });
+    }).finally(() => this.#open--);
+    return { stdin, stdout: new PassThrough(), stderr: new PassThrough(), ended, stop: () => undefined };
+  }
+
+  dial(address: string, port: number, timeoutMs: number) {
+    this.calls.push(`dial ${address}:${port} for ${timeoutMs}`);
+    return new Promise<PassThrough>((resolve) => this.dials.push(() => resolve(new PassThrough())));
+  }
+
+  onError = (listener: (error: Error) => void) => void this.on('error', listener);
+  onClose = (listener: () => void) => void this.once('close', listener);
+  end = () => void this.calls.push('end');
+  destroy = () => void this.calls.push(`destroy at ${Date.now()}`);
+}
+
+/** @param typed answers to prompts; then there is no terminal */
+function open(...typed: string[]) {
+  const connection = new FakeConnection();
+  const transport = new SshTransport(connection, targetOf('pi1.lan'), {
+    prompter: new Prompter({ secret: async () => typed.shift(), acceptHostKey: async () => false }),
+    sudoPassword: undefined,
+    onClose: async () => void connection.calls.push('released'),
+  });
+  return { transport, connection, calls: connection.calls, running: connection.running };
+}
+
+describe('commands', () => {
+  it('run eight at once, and the next when one ends', async () => {
+    const { transport, running } = open();
+    for (let count = 0; count < 10; count++) void transport.exec('true');
+    await settle();
+    expect(running).toHaveLength(8);
+    running[0]?.end(0);
+    await settle();
+    expect(running).toHaveLength(9);
+  });
+
+  it('run fewer at once after the host has refused one', async () => {
+    const { transport, connection, calls, running } = open();
+    connection.maxSessions = 2;
+    const results = Promise.all([1, 2, 3].map(() => transport.exec('true')));
+    await vi.advanceTimersByTimeAsync(500);
+    running[0]?.end(1);
+    await settle();
+    expect(calls).toEqual(['started at 0', 'started at 0', 'refused at 0', 'started at 500']);
+    running[1]?.end(2);
+    running[2]?.end(3);
+    expect((await results).map(({ code }) => code)).toEqual([1, 2, 3]);
+  });
+
+  it('fail after six refusals of the only session', async () => {
+    const { transport, connection, calls } = open();
+    connection.maxSessions = 0;
+    const failed = transport.exec('true', { label: 'facts' }).catch(explain);
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(calls).toEqual([0, 40, 100, 180, 280, 400].map((at) => `refused at ${at}`));
+    expect(await failed).toEqual({
+      ...{ code: 'connect', host: 'pi1', step: 'facts', evidence: [] },
+      what: 'pi1 lets you log in but opens no session.',
+      why: 'Its sshd refuses every channel (MaxSessions 0?).',
+      next: ['On pi1: sudo sshd -T | grep -i maxsessions'],
+    });
+  });
+
+  it('are not started after an interruption, also if they wait for a session', async () => {
+    const { transport, running } = open();
+    const controller = new AbortController();
+    const exec = () => transport.exec('true', { label: 'facts', signal: controller.signal }).catch(explain);
+    for (let count = 0; count < 8; count++) void transport.exec('true');
+    const waiting = exec();
+    await settle();
+    controller.abort();
+    const error = { code: 'interrupted', what: 'Interrupted.', host: 'pi1', step: 'facts', next: [], evidence: [] };
+    expect([await waiting, await exec(), running.length]).toEqual([error, error, 8]);
+  });
+
+  it('name why the connection was lost, and are not started on it afterwards', async () => {
+    const { transport, connection, calls, running } = open();
+    const exec = () => transport.exec('true', { label: 'facts' }).catch(explain);
+    const first = exec();
+    await settle();
+    connection.emit('error', new Error('Keepalive timeout'));
+    connection.emit('close');
+    running[0]?.lose();
+    const why = 'The host has stopped answering. Whether the command there was completed is unknown.';
+    for (const error of [await first, await exec()])
+      expect(error).toMatchObject({ code: 'connect', step: 'facts', why });
+    await transport.close();
+    expect(calls).toEqual(['started at 0', 'released']);
+  });
+});
+
+describe('the password of sudo', () => {
+  it('goes before a payload that comes in pieces, and is checked again after a lost check', async () => {
+    const { transport, running } = open('Quitte-7-Kiesel');
+    transport.privilege = 'sudo-password';
+    async function* input() {
+      yield Buffer.from('one ');
+      yield Buffer.from('two');
+    }
+    const exec = () => transport.exec('cat', { privileged: true, input });
+    const lost = exec().catch(explain);
+    await settle();
+    running[0]?.lose();
+    expect(await lost).toMatchObject({ code: 'connect', step: 'check the sudo password' });
+    void exec();
+    await settle();
+    running[1]?.end(PASSWORD_RIGHT);
+    await settle();
+    expect(await Promise.all(running.map((each) => each.input))).toEqual(
+      ['', '', 'one two'].map((payload) => `Quitte-7-Kiesel\n${payload}`),
+    );
+  });
+
+  it('is not checked again after sudo has refused it', async () => {
+    const { transport, running } = open('Quitte-7-Kiesel');
+    transport.privilege = 'sudo-password';
+    const exec = () => transport.exec('true', { privileged: true }).catch(explain);
+    const first = exec();
+    await settle();
+    running[0]?.end(1);
+    expect(await first).toMatchObject({ code: 'privilege', why: 'It gave no reason.' });
+    const second = exec();
+    await settle();
+    expect(running).toHaveLength(1);
+    expect(await second).toEqual(await first);
+  });
+});
+
+it('dials wait while eight are pending, unless they are interrupted', async () => {
+  const { transport, connection, calls } = open();
+  const controller = new AbortController();
+  for (let count = 0; count < 8; count++) void transport.dial('pi2', 1);
+  const interrupted = transport.dial('pi2', 2, { signal: controller.signal });
+  void transport.dial('pi2', 3, { timeoutMs: 70 });
+  controller.abort();
+  await expect(interrupted).rejects.toMatchObject({ reason: 'closed', message: 'interrupted' });
+  expect(calls.splice(0)).toEqual(Array(8).fill('dial pi2:1 for 5000'));
+  connection.dials[0]?.();
+  await settle();
+  expect(calls).toEqual(['dial pi2:3 for 70']);
+});
+
+it.each([
+  ['confirms', true, ['end', 'released', 'released']],
+  ['does not confirm', false, ['end', 'destroy at 1000', 'released']],
+])('close() releases the bastion if the host %s the end', async (_title, confirms, expected) => {
+  const { transport, connection, calls } = open();
+  const closed = transport.close();
+  if (confirms) connection.emit('close');
+  await vi.advanceTimersByTimeAsync(5000);
+  await closed;
+  expect(calls).toEqual(expected);
+});
