@@ -108,3 +108,22 @@ it('each CA is judged as in the file', async () => {
   }
   await expect(texts.join('\n')).toMatchFileSnapshot('evaluate.txt');
 });
+
+it('a certificate of version 1 is refused as a CA, and one on a member is inspected there', async () => {
+  const [ca] = parseCertificates((await makeCertificate({ name: 'old', ...LONG })).pem);
+  const input = { chain: [], intermediate: false, due: [], certFile: '/etc/my ca.crt', hosts: ['pi1'], now: NOW };
+  const [first] = evaluateCa({ ...input, ca: { ...ca, version: 1 } });
+  expect(first).toEqual({
+    ...{ id: 'ca-version', severity: 'stop', hosts: ['pi1'] },
+    what: '"old" is a certificate of version 1, which cannot say that it is a CA.',
+    why: 'Only version 3 has basic constraints. Some programs accept an older CA, others refuse it.',
+    remedy: [
+      'Make a new certificate with the same key:',
+      'openssl req -x509 -new -key KEY -subj SUBJECT -days 3650 -out CERTIFICATE',
+    ],
+  });
+  expect(evaluateCa({ ...input, ca })[0]?.remedy.slice(-2)).toEqual([
+    'Inspect it on pi1:',
+    "sudo openssl x509 -noout -ext basicConstraints -in '/etc/my ca.crt'",
+  ]);
+});

@@ -38,6 +38,7 @@ const token = { auth: 'token', username: undefined } as const;
 
 const other = await makeCertificate({ name: 'Other CA', extensions: caExtensions(), notAfter: NOW + 3650 * DAY });
 const root = await makeCertificate({ name: 'Root', extensions: caExtensions(), notAfter: NOW + 3650 * DAY });
+const expired = await makeCertificate({ name: 'Old', extensions: caExtensions(), notAfter: NOW - DAY / 2 });
 const below = await makeCertificate({
   name: 'Below',
   issuer: root,
@@ -146,6 +147,37 @@ const CASES: Readonly<Record<string, Case>> = {
     replies: role({ key_type: 'rsa', key_bits: 2048, generate_lease: true }),
   },
   'a role for other names': { replies: role({ allow_any_name: false, allowed_domains: 'example.org, test' }) },
+  'a role for Ed25519 keys': { replies: role({ key_type: 'ed25519' }) },
+  'a role for less than a day': { replies: role({ max_ttl: 86_340 }) },
+  'a role whose fixed end is in an hour': { replies: role({ not_after: new Date(NOW + DAY / 24).toISOString() }) },
+  'a role with templates': {
+    replies: role({
+      allow_any_name: false,
+      allowed_domains: '{{identity.entity.name}}',
+      allowed_domains_template: true,
+    }),
+  },
+  'a role that is closed although the capabilities allow it': {
+    replies: { 'pki/roles/pi1': { status: 403, errors: ['permission denied'] } },
+  },
+  'a mount that has no roles': { replies: { 'pki/roles/pi1': { status: 404, errors: ['no handler for route'] } } },
+  'roles with different issuers': {
+    settings: { roles: { server: '{host}', peer: '{host}', client: 'more' } },
+    replies: {
+      'pki/roles/more': { data: { ...ROLE, issuer_ref: 'own' } },
+      'pki/issuer/own/json': { data: { certificate: other.pem } },
+    },
+  },
+  'a CA that has expired': { replies: { [ISSUER]: { data: { certificate: expired.pem } } } },
+  'no PKI mount in a namespace': {
+    replies: { [ISSUER]: { status: 403, errors: ['permission denied'] } },
+    settings: { namespace: 'team' },
+  },
+  'a refused AppRole in a namespace': {
+    replies: { 'auth/approle/login': { status: 403, errors: ['permission denied'] } },
+    settings: { ...approle, namespace: 'team' },
+  },
+  'a user without a name': { settings: { username: undefined } },
   'a role with an issuer': {
     replies: {
       ...role({ issuer_ref: 'own' }),

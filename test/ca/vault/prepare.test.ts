@@ -339,3 +339,17 @@ describe('an existing object in Vault', () => {
     expect(formatStep({ step, state }).join('\n')).toContain('- # \\x1b[2Jmine');
   });
 });
+
+it.each([
+  ['username', { username: '{host}-' }],
+  ['roleId', { auth: 'approle', username: undefined, roleId: '{host}-' }],
+])('a login name that Vault would refuse is reported with its field, %s', (field, vault) => {
+  expect(() => listLogins(profileOf(vault))).toThrow(
+    expect.objectContaining({
+      code: 'bad-input',
+      message: '"pi1-" is not a valid login name for Vault.',
+      why: 'Allowed are letters, digits, "_", "." and "-", with a letter or digit first and last.',
+      next: [`Correct ca.vault.${field}, or give pi1 another name.`],
+    }),
+  );
+});

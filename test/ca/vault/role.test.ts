@@ -134,3 +134,18 @@ it('the evaluation of a role tolerates invalid settings', () => {
   for (const keyType of ['constructor', '__proto__', ''])
     expect(selectKeyAlgorithm(new Role('pki', 'odd', { key_type: keyType }), 'ecdsa-p256')).toBeUndefined();
 });
+
+it('a role that ignores the names of a request is reported for those that are no host names', () => {
+  const settings = { key_type: 'any', allow_any_name: true, enforce_hostnames: false };
+  const evaluate = (use_csr_sans: boolean, ...dnsNames: string[]) =>
+    evaluateRole(new Role('int', 'pi1', { ...settings, use_csr_sans }), [leaf({ dnsNames })], LIMITS).findings;
+  expect([evaluate(true, 'my_pi.home'), evaluate(false, 'pi.home')]).toEqual([[], []]);
+  expect(evaluate(false, 'pi.home', 'my_pi.home')).toMatchObject([
+    {
+      id: 'vault-role-csr-names',
+      what: 'The role pi1 (mount int) would omit my_pi.home from certificates.',
+      why: 'Its use_csr_sans is false. Vault then drops other names than host names silently.',
+      remedy: [expect.any(String), 'vault patch int/roles/pi1 use_csr_sans=true'],
+    },
+  ]);
+});

@@ -1,0 +1,100 @@
+/** Files on this machine that a run with Vault reads: the token of `vault login`, credentials, and trusted CAs. */
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { WizardError } from '../../../src/base/errors.ts';
+import { type CredentialSources, findCredential } from '../../../src/ca/vault/credentials.ts';
+import type { Identity } from '../../../src/ca/vault/identity.ts';
+import type { Login } from '../../../src/ca/vault/prepare/types.ts';
+import { listCredentialVariables, writeCredentials } from '../../../src/ca/vault/prepare/write-credentials.ts';
+import { readTrustedCas } from '../../../src/ca/vault/trusted-cas.ts';
+import { createFolder } from '../../create-folder.ts';
+import { DAY, makeCertificate, NOW } from '../../pki/certificates.ts';
+
+const home = createFolder();
+const path = join(home, '.vault-token');
+beforeEach(() => rmSync(path, { recursive: true, force: true }));
+
+const file =
+  (text: string, mode = 0o600) =>
+  () => {
+    writeFileSync(path, text);
+    chmodSync(path, mode);
+  };
+const folder = () => mkdirSync(path);
+const nothing = () => undefined;
+const explain = ({ code, message, why, next }: WizardError) =>
+  [`${code}: ${message}`, why, ...next].map((line) => line?.replaceAll(path, 'PATH'));
+const OPEN = ['Other users of this machine may read it.', 'chmod 600 PATH'];
+
+describe('the token of "vault login"', () => {
+  const REFUSED = 'bad-input: The token file PATH cannot be used.';
+  it.each([
+    ['is read without its line break', file('s.Quitte\n'), { value: 's.Quitte', from: path }],
+    ['may be missing', nothing, undefined],
+    ['may be empty, even if others can read it', file(' \n', 0o644), undefined],
+    ['is refused if others can read it', file('s.Quitte', 0o640), [REFUSED, ...OPEN]],
+    ['is refused as a folder', folder, [REFUSED, 'It is a folder, not a file.', 'ls -l PATH']],
+  ])('%s', async (_title, prepare, expected) => {
+    prepare();
+    const sources = { environment: { HOME: home } } as Partial<CredentialSources> as CredentialSources;
+    expect(await findCredential({ auth: 'token' } as Identity, sources).catch(explain)).toEqual(expected);
+  });
+});
+
+describe('a file for new credentials', () => {
+  const write = (...hosts: string[]) => {
+    const logins = hosts.map((host) => ({
+      identity: { name: `etcd-${host}`, principals: [host] } as Login,
+      renewed: true,
+    }));
+    return writeCredentials({ path, comment: [], auth: 'userpass', logins }).catch(explain);
+  };
+  const REFUSED = 'bad-input: PATH exists already and cannot be used.';
+  const OTHER = 'Name another file with --out FILE.';
+  const ofAnotherUser = () => {
+    file('')();
+    const uid = (process.getuid?.() ?? 0) + 1;
+    const spy = vi.spyOn(process, 'getuid').mockReturnValue(uid);
+    onTestFinished(() => spy.mockRestore());
+  };
+
+  it.each([
+    ['a folder', folder, ['It is a folder, not a file.', OTHER]],
+    ['open to others', file('', 0o604), OPEN],
+    ['of another user', ofAnotherUser, ['It belongs to another user of this machine.', OTHER]],
+    ['a note', file('buy milk\n'), ['It has other content than credentials, and is not overwritten.', OTHER]],
+  ])('is refused if it is %s', async (_title, prepare, expected) => {
+    prepare();
+    expect([await write('pi1'), await listCredentialVariables(path)]).toEqual([[REFUSED, ...expected], undefined]);
+  });
+
+  it('stays as it is if two logins would have one variable', async () => {
+    file('# mine\n')();
+    expect(await write('pi-1', 'pi.1')).toEqual([
+      'bad-input: ETCD_WIZARD_VAULT_PI_1_PASSWORD would be the secret of both etcd-pi-1 and etcd-pi.1.',
+      'Variable names consist of letters, digits and "_", so both names give the same variable.',
+      'Give one of them another name in the profile.',
+    ]);
+    expect(readFileSync(path, 'utf8')).toBe('# mine\n');
+  });
+});
+
+describe('ca.vault.caFile', async () => {
+  const { pem: valid } = await makeCertificate({ name: 'valid' });
+  const { pem: old } = await makeCertificate({ name: 'old', notBefore: NOW - 9 * DAY, notAfter: NOW - DAY });
+  const refused = (...lines: string[]) => [
+    'bad-input: ca.vault.caFile cannot be used: PATH',
+    ...lines,
+    'It must be the PEM certificate of the CA that signed Vault’s own certificate.',
+  ];
+  it.each([
+    ['gives its certificate', file(valid), [valid.trim()]],
+    ['may hold an expired CA among others', file(old + valid), [old.trim(), valid.trim()]],
+    ['is refused if its only CA has expired', file(old), refused('The certificate in it expired on 2026-11-20.')],
+    ['is refused if it is missing', nothing, refused('It is not there.')],
+  ])('%s', async (_title, prepare, expected) => {
+    prepare();
+    expect(await readTrustedCas(path, NOW).catch(explain)).toEqual(expected);
+  });
+});
