@@ -44,3 +44,23 @@ it('shows what is left of each certificate, and the command for what comes next'
   const metrics = await readFile(join(cluster.path, 'etcd.prom'), 'utf8');
   await expect(metrics.replaceAll(/ \d{9,}$/gm, ' SECONDS')).toMatchFileSnapshot('list-prom.txt');
 });
+
+it('writes no reminder for a cluster without certificates', async () => {
+  cluster.clear('.local');
+  const { code, stderr } = await cluster.run([...LIST.split(' '), '--ics', 'etcd.ics'], { withoutTranscript: true });
+  expect([code, stderr]).toEqual([
+    1,
+    '✗ lab has no certificates yet.\n  Next:\n    A replay makes them:\n    etcd-wizard replay ./lab.yaml\n',
+  ]);
+});
+
+it('reports a change of the CA that is under way, also in JSON', async () => {
+  const part = { certificatePem: cluster.authority?.caPem ?? '' };
+  const rotation = { phase: 'trust', since: Date.UTC(2026, 0, 2), verified: true } as const;
+  await cluster.state.cas.saveRotation({ ...rotation, cas: { client: { from: part, to: part } } });
+  const { stdout } = await cluster.run([...LIST.split(' '), '--json'], { withoutTranscript: true });
+  expect(JSON.parse(stdout).rotation).toEqual(rotation);
+  expect(await cluster.show(LIST)).toMatch(
+    /\nThe CA is being replaced: phase 1 of 3,.* certs rotate-ca \.\/lab\.yaml\n/s,
+  );
+});

@@ -1,7 +1,10 @@
 /** `certs renew --timer` on computers with each scheduler, which only write down what they are told. */
-import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { setUpChosenTimer } from '../../../src/commands/certs/timer.ts';
+import type { CommandIo } from '../../../src/frontends/io.ts';
+import { controllerPaths } from '../../../src/state/paths.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
 import { MemoryCluster } from '../memory-cluster.ts';
 
@@ -67,4 +70,65 @@ it('uses launchd on macOS', async () => {
   pretendPlatform('darwin');
   const shown = [await show('--yes'), await show('--remove'), await show('--remove')];
   await expect(shown.join('\n')).toMatchFileSnapshot('timer-macos.txt');
+});
+
+it('changes nothing if the scheduler or the CA cannot be used, and keeps other lines of the crontab', async () => {
+  await program('systemctl', `case $* in *enable*) echo "Unit is masked." >&2; exit 1;; esac`);
+  const shown = [await show('--yes --json')];
+  await program('systemctl', 'exit 1');
+  for (const script of ['echo "You are not allowed." >&2; exit 1', "printf '# caf\\351\\n'"]) {
+    await program('crontab', `[ "$1" != -l ] || { ${script}; exit; }; cat >>${at('log')}`);
+    shown.push(await show('--yes --json'));
+  }
+  await writeFile(at('table'), '@daily backup\n');
+  await program('crontab', `if [ "$1" = -l ]; then cat ${at('table')}; else tee ${at('table')} >>${at('log')}; fi`);
+  await writeFile(at('sudo'), 'Quitte-7-Kiesel\n', { mode: 0o600 });
+  shown.push(await show('--yes --json --sudo-password-file sudo --textfile dates.prom'));
+  shown.push(await show('--remove --json'), await show('--remove --json'));
+  await cluster.configure('ca: { source: existing, existing: { certFile: ca.crt, keyFile: ca.key } }');
+  shown.push(await show('--yes'));
+  await expect(shown.join('\n')).toMatchFileSnapshot('timer-refused.txt');
+});
+
+it('takes the folder of units from the user’s systemd', async () => {
+  await program('systemctl', `echo XDG_CONFIG_HOME=${at('elsewhere')}`);
+  await show('--yes');
+  expect((await readdir(at('elsewhere/systemd/user'))).sort()).toEqual([
+    'etcd-wizard-renew-lab.service',
+    'etcd-wizard-renew-lab.timer',
+  ]);
+});
+
+it('names the command for another scheduler on a computer without systemd and cron', async () => {
+  await rm(at('bin/crontab'));
+  await program('systemctl', 'exit 1');
+  await symlink('/bin/sh', at('bin/sh'));
+  const shown = [await show('--yes', { PATH: at('bin') }), await show('--remove', { PATH: at('bin') })];
+  await expect(shown.join('\n')).toMatchFileSnapshot('timer-unsupported.txt');
+});
+
+it('reports a timer that was chosen in the wizard in lines of the summary, also if it fails', async () => {
+  await cluster.run(['certs', 'list', './lab.yaml', '--accept-new-host-keys'], { withoutTranscript: true });
+  vi.stubEnv('PATH', `${at('bin')}:${process.env.PATH}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const environment = { HOME: cluster.path, PATH: process.env.PATH };
+  const io = {
+    ...{ environment, paths: controllerPaths(environment), program: ['etcd-wizard'], flags: {}, secrets: {} },
+    signal: new AbortController().signal,
+  } as unknown as CommandIo;
+  const choose = async () => (await setUpChosenTimer(io, at('lab.yaml'))).map((line) => cluster.nameWords(line));
+  expect(await choose()).toEqual([
+    'This computer renews the certificates from now on. To end that:',
+    '  etcd-wizard certs renew ~/lab.yaml --timer --remove',
+  ]);
+  expect(await readFile(at('log'), 'utf8')).toContain('systemctl --user enable --now');
+  await rm(at('lab.yaml'));
+  expect(await choose()).toEqual([
+    'This computer cannot renew the certificates by itself yet: There is no file ~/lab.yaml.',
+    '  See what is saved, or make one:',
+    '  etcd-wizard profile list',
+    '  etcd-wizard new',
+    'To set it up then:',
+    '  etcd-wizard certs renew ~/lab.yaml --timer',
+  ]);
 });

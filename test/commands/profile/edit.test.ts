@@ -6,6 +6,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -67,7 +68,7 @@ async function edit(
     environment: { TERM: 'dumb', PATH: process.env.PATH, EDITOR: `'${editor}' '${prepared}'`, ...variables },
     flags: { plain: false, json: false, yes: false, color: false, verbose: false },
     paths: controllerPaths({ HOME: root }),
-    interactive: true,
+    interactive: variables.TERM !== '',
     signal: new AbortController().signal,
   } as unknown as CommandIo;
   const code = await editProfile(io, reference);
@@ -141,4 +142,27 @@ describe('profile edit', () => {
     expect(saved()).toBe(TEXT);
     expect(readdirSync(folder())).toEqual(['lab.yaml']);
   });
+});
+
+it('profile edit names the file where there is no terminal', async () => {
+  await expect(edit([VALID], '', { TERM: '' })).rejects.toMatchObject({
+    code: 'no-terminal',
+    message: 'An editor needs a terminal.',
+    next: ['Edit the file itself:', realpathSync(join(folder(), 'lab.yaml'))],
+  });
+  expect([saved(), readdirSync(folder())]).toEqual([TEXT, ['lab.yaml']]);
+});
+
+it.each([
+  [['nano', 'vi'], 'nano'],
+  [['vi'], 'vi'],
+])('profile edit without $EDITOR takes, of %j, %s', async (installed, expected) => {
+  for (const name of installed)
+    writeFileSync(join(root, name), `#!/bin/sh\necho '# ${name}' >>"$1"\n`, { mode: 0o755 });
+  await edit([], '', { EDITOR: '', PATH: root });
+  expect(saved()).toBe(`${TEXT}# ${expected}\n`);
+});
+
+it('profile edit reports an editor that was killed', async () => {
+  await expect(edit([], '', {}, 'kill $$')).rejects.toThrow(/ended with an error \(SIGTERM\)\. Nothing was changed\.$/);
 });

@@ -215,3 +215,22 @@ it.each<[how: string, bytes: Buffer, why: string]>([
   const refused = await home.run(['profile', 'import', 'all', '--yes', ...WITH]);
   expect(refused).toMatchObject({ code: 65, stderr: expect.stringContaining(why) });
 });
+
+it('export --with-state asks before it replaces a file, and takes no empty passphrase', async () => {
+  const mine = newHome('correct horse', true);
+  const type = (input: string, ...more: string[]) =>
+    mine.run(['profile', 'export', 'homelab', 'all', '--with-state', ...more], {
+      isTyped: true,
+      input,
+      env: { TERM: 'dumb' },
+    });
+  writeFileSync(join(mine.path, 'all'), 'mine');
+  await type('n\n');
+  await type('\n', '--yes');
+  const mistyped = { isTyped: true, input: 'correct horse\ncorrect house\n', withoutTranscript: true };
+  const { stderr } = await mine.run(['profile', 'export', 'homelab', 'all', '--with-state', '--yes'], mistyped);
+  expect(stderr).toMatch(/Once more: .*✗ The two passphrases differ\. Nothing was written\.\n$/s);
+  expect(readFileSync(join(mine.path, 'all'), 'utf8')).toBe('mine');
+  await type('', '--yes', '--json', ...WITH);
+  expect(isPacked(readFileSync(join(mine.path, 'all')))).toBe(true);
+});
