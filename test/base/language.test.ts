@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { chooseLanguage } from '../../src/base/choose-language.ts';
 import { formatCount } from '../../src/base/format.ts';
-import { getLanguage, setLanguage, speakMeanwhile, t } from '../../src/base/language.ts';
+import { getLanguage, getLocale, setLanguage, speakMeanwhile, t } from '../../src/base/language.ts';
 
 afterEach(() => setLanguage('en'));
 
@@ -23,6 +23,13 @@ describe('a translated text', () => {
     expect(speakMeanwhile('ru', { 'Host {0}': 'Узел {0}' }, render)).toBe('Узел pi1');
     expect(speakMeanwhile('en', undefined, render)).toBe('Host pi1');
     expect([getLanguage(), render()]).toEqual(['fr', 'Hôte pi1']);
+  });
+
+  it('loses blanks between Chinese words, in Chinese only', () => {
+    const catalogue = { 'Host {0}': '主机 {0}' };
+    const render = () => [t`Host ${'厨房'}`, t`Host ${'pi1'}`].join();
+    expect(speakMeanwhile('zh', catalogue, render)).toBe('主机厨房,主机 pi1');
+    expect(speakMeanwhile('fr', catalogue, render)).toBe('主机 厨房,主机 pi1');
   });
 
   it('stays English where the catalogue lacks it', () => {
@@ -63,7 +70,12 @@ describe('the language', () => {
   it('is what --lang says, before the locale', () => {
     expect(choose(['--lang', 'zh'], { LANG: 'fr_FR.UTF-8' })).toBe('zh');
     expect(choose(['new', '--lang=ru'], {}, false)).toBe('ru');
+    expect(choose(['--lang', 'constructor'], { LANG: 'fr_FR.UTF-8' })).toBe('en');
     expect(choose(['--lang', 'en'], { LANG: 'fr_FR.UTF-8' })).toBe('en');
+  });
+
+  it('decides the locale of dates, which is British for English', () => {
+    expect([getLocale(), speakMeanwhile('fr', {}, getLocale)]).toEqual(['en-GB', 'fr']);
   });
 
   it('is English in pipes and in JSON, which scripts read', () => {

@@ -26,6 +26,8 @@ it.each([
   ['a: &x [*x]\n', 'x'],
   ['a: &x { b: &y [*x] }\n', 'x'],
   ['a: &x 1\nb: &x [2]\nc: *x\n', undefined],
+  // The alias means the nearer of two.
+  ['a: &x [&x 1, *x]\n', undefined],
   // The alias means the earlier of two.
   ['a: &x 1\nb: &x [*y]\n', undefined],
 ])('%j has the endless alias %s', (text, expected) => {

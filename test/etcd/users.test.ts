@@ -1,6 +1,6 @@
 /** The commands that make etcd's users those of a profile, each list compared as a whole. */
 import { describe, expect, it } from 'vitest';
-import { type EtcdUsers, listStepsBack, listUserSteps, type WantedUser } from '../../src/etcd/users.ts';
+import { type EtcdUsers, formatAccess, listStepsBack, listUserSteps, type WantedUser } from '../../src/etcd/users.ts';
 
 const NONE: EtcdUsers = { users: {}, roles: {} };
 const WANTED: WantedUser[] = [
@@ -102,4 +102,20 @@ describe('the users of a cluster', () => {
       'role delete etcd-wizard',
     ]);
   });
+});
+
+it('a role that the profile does not give is taken from a restricted user, but not from root', () => {
+  const more = (name: string) => ({ [name]: [...(PRESENT.users[name] ?? []), 'admin'] });
+  const present = { ...PRESENT, users: { ...PRESENT.users, ...more('root'), ...more('patroni') } };
+  expect(listUserSteps(WANTED, present, { isOn: true, removes: true })).toEqual([
+    {
+      method: 'UserRevokeRole',
+      request: { 1: 'patroni', 2: 'admin' },
+      command: 'etcdctl user revoke-role patroni admin',
+    },
+  ]);
+});
+
+it('access is put into words', () => {
+  expect([WANTED[1]?.access ?? [], []].map(formatAccess)).toEqual(['read and write /web/, read all keys', 'no keys']);
 });

@@ -110,9 +110,12 @@ auto-compaction-retention: "1h"
     });
   });
 
-  it.each(['- a list', 'a: [', 'text'])('is not recognised in other text: %s', (text) => {
-    expect(readYaml(text)).toBeUndefined();
-  });
+  it.each(['- a list', 'a: [', 'text', 'cors: &none []\nhost-whitelist: *none'])(
+    'is not recognised in other text: %s',
+    (text) => {
+      expect(readYaml(text)).toBeUndefined();
+    },
+  );
 
   it.each([
     ['heartbeat-interval', '100', '3.5.16', undefined],

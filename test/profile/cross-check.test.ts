@@ -145,3 +145,17 @@ it.each<[field: string, expected: string, wrong: object, right: object]>([
   );
   expect(problemsOf(right)).toEqual([]);
 });
+
+it.each<[string, object, string[]]>([
+  [
+    'a misspelt name that is shorter',
+    { addressing: 'dns', hosts: [{ ...HOSTS[0], dnsName: 'pi1' }] },
+    ['hosts[0].dnsName'],
+  ],
+  ['a misspelt name that is longer', existing({ intermediate: true, keyFiles: 'ca.key' }), ['ca.existing.keyFiles']],
+  ['the same field', { addressing: 'dns', hosts: [{ ...HOSTS[0], dnsNames: 'pi1' }] }, ['hosts[0].dnsNames']],
+  ['another field', { name: 'no name', ca: { source: 'vault' } }, ['name', 'ca.vault']],
+])('a rule across fields is reported unless it follows from an error: %s', (_title, fields, expected) => {
+  const parsed = parseProfile({ schemaVersion: 1, name: 'lab', hosts: HOSTS, ...fields });
+  expect(parsed.ok ? [] : parsed.problems.map(({ field }) => field)).toEqual(expected);
+});

@@ -139,3 +139,45 @@ describe('rewriteProfile', () => {
     expect(readProfile(text, 'lab.yaml').file).toEqual(file());
   });
 });
+
+const HEAD = 'schemaVersion: 1\nname: lab # the name\n';
+const HOST = '{ name: pi1, address: 10.0.11.1 }';
+it.each<[string, string, object, string]>([
+  [
+    'a list of names gets shorter',
+    'hosts:\n  - name: pi1\n    address: 10.0.11.1\n    dnsNames:\n      - a.lan # first\n      - b.lan\n      - c.lan\n',
+    { hosts: [{ name: 'pi1', address: '10.0.11.1', dnsNames: ['a.lan'] }] },
+    'hosts:\n  - name: pi1\n    address: 10.0.11.1\n    dnsNames:\n      - a.lan # first\n',
+  ],
+  [
+    'a client goes',
+    `hosts: [ ${HOST} ]\ncertificates:\n  clients:\n    - commonName: app # goes\n    - commonName: root # stays\n`,
+    { certificates: { clients: [{ commonName: 'root' }] } },
+    `hosts: [ ${HOST} ]\ncertificates:\n  clients:\n    - commonName: root # stays\n`,
+  ],
+  [
+    'an empty section gets a field',
+    `hosts: [ ${HOST} ]\netcd: {}\n`,
+    { etcd: { clientPort: 2479 } },
+    `hosts: [ ${HOST} ]\netcd: { clientPort: 2479 }\n`,
+  ],
+  [
+    'a field comes after a block list, with no line break at the end',
+    `hosts:\n-   ${HOST}   # kitchen`,
+    { addressing: 'ip' },
+    `hosts:\n-   ${HOST}   # kitchen\naddressing: ip\n`,
+  ],
+  [
+    'an alias gets a value of its own',
+    'hosts:\n  - { name: pi1, address: &at 10.0.11.1 }\n  - { name: pi2, address: *at, peerPort: 1, clientPort: 2 }\n',
+    {
+      hosts: [
+        { name: 'pi1', address: '10.0.11.1' },
+        { name: 'pi2', address: '10.0.11.2' },
+      ],
+    },
+    'hosts:\n  - { name: pi1, address: &at 10.0.11.1 }\n  - { name: pi2, address: 10.0.11.2 }\n',
+  ],
+])('rewriteProfile keeps comments where %s', (_title, before, change, after) => {
+  expect(rewriteProfile(HEAD + before, { ...parse(HEAD + before), ...change })).toBe(HEAD + after);
+});

@@ -241,3 +241,23 @@ describe('DraftStore', () => {
     expect(await drafts.load()).toBeUndefined();
   });
 });
+
+describe('a store that is in disorder', () => {
+  const refusal = (code: string, path: string, why: string) => ({
+    ...{ code, message: `Could not read ${path}.`, why: expect.stringContaining(why) },
+    next: ['Look at its rights:', `ls -ld ${path}`],
+  });
+
+  it('names a file in place of its folder', async () => {
+    mkdirSync(join(store.folder, '..'), { recursive: true });
+    writeFileSync(store.folder, '');
+    await expect(store.names()).rejects.toMatchObject(refusal('state', store.folder, 'ENOTDIR'));
+  });
+
+  it('names a link that leads to itself, and deletes no profile that is not there', async () => {
+    mkdirSync(store.folder, { recursive: true });
+    symlinkSync('loop.yaml', store.path('loop'));
+    await expect(store.text('loop')).rejects.toMatchObject(refusal('state', store.path('loop'), 'ELOOP'));
+    await expect(store.delete('lab')).rejects.toMatchObject({ code: 'no-such-profile' });
+  });
+});
