@@ -1,9 +1,10 @@
 /** Finds an etcdctl for this machine: installed, downloaded before, or from etcd's release archive. */
-import { access, constants, mkdir, readdir, rm } from 'node:fs/promises';
+import { access, constants, readdir, rm } from 'node:fs/promises';
 import { arch } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { unique } from '../base/unique.ts';
 import type { Emit } from '../plan/events.ts';
+import { prepareFolder } from '../state/files.ts';
 import { ETCD_RELEASES, fetchArchive, type ReleaseSource } from './archive.ts';
 import { keepProgram } from './keep-program.ts';
 
@@ -17,7 +18,7 @@ export interface FindEtcdctlOptions {
   release?: ReleaseSource;
 }
 
-/** @returns the folder that holds it; undefined if it is on the PATH. @throws WizardError `install` */
+/** @returns the folder that holds it; undefined if it is on the PATH. @throws WizardError `install`, `state` */
 export async function findEtcdctl(options: FindEtcdctlOptions): Promise<string | undefined> {
   const { cacheDir, path, emit, signal, release = ETCD_RELEASES } = options;
   if ((await findFolder(path.split(delimiter).filter(isAbsolute))) !== undefined) return undefined;
@@ -27,7 +28,7 @@ export async function findEtcdctl(options: FindEtcdctlOptions): Promise<string |
   if (known !== undefined) return known;
   const folder = join(store, `${release.version}-${arch()}`);
   const part = join(store, `.${process.pid}.part`);
-  await mkdir(part, { recursive: true, mode: 0o700 });
+  await prepareFolder(part);
   try {
     const program = await fetchArchive(part, { release, emit, signal, program: 'etcdctl' });
     await keepProgram(program, part, folder);

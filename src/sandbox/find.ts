@@ -3,7 +3,7 @@
  */
 
 import { execFile } from 'node:child_process';
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { arch } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { WizardError } from '../base/errors.ts';
@@ -11,6 +11,7 @@ import { t } from '../base/language.ts';
 import { compareVersions } from '../etcd/versions.ts';
 import { buildChildEnvironment } from '../hosts/local.ts';
 import type { Emit } from '../plan/events.ts';
+import { prepareFolder } from '../state/files.ts';
 import { ETCD_RELEASES, fetchArchive, type ReleaseSource } from './archive.ts';
 import { unpackDebian } from './debian.ts';
 import { keepProgram } from './keep-program.ts';
@@ -97,10 +98,10 @@ async function fetchInto(
   source: 'distribution' | 'archive',
   options: FindOptions,
 ): Promise<{ path: string; version: string }> {
-  await mkdir(store, { recursive: true, mode: 0o700 });
   const part = join(store, `.${source}-${process.pid}.part`);
-  await rm(part, { recursive: true, force: true });
-  await mkdir(part);
+  // What keeps a leftover from being removed also keeps the download from being written, and is reported then.
+  await rm(part, { recursive: true, force: true }).catch(() => undefined);
+  await prepareFolder(part);
   try {
     const binary =
       source === 'distribution'

@@ -1,8 +1,10 @@
 /** The folder of one `try`. It is removed after the run; the next run removes those of crashed runs. */
 
-import { lstat, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { randomBytes } from 'node:crypto';
+import { lstat, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isAlive } from '../base/alive.ts';
+import { writeAtomic } from '../state/files.ts';
 
 /** Identifies the owner of a folder: pid and start time, because pids are reused. */
 const OWNER_FILE = '.etcd-wizard-run';
@@ -13,12 +15,13 @@ export interface RunFolder {
   remove(): Promise<void>;
 }
 
-/** @param cacheDir the wizard's cache folder; runs are in `try/` below it, readable only by this user */
+/**
+ * @param cacheDir the wizard's cache folder; runs are in `try/` below it, readable only by this user
+ * @throws WizardError `state` if it cannot be written
+ */
 export async function createRunFolder(cacheDir: string): Promise<RunFolder> {
-  const parent = join(cacheDir, 'try');
-  await mkdir(parent, { recursive: true, mode: 0o700 });
-  const path = await mkdtemp(join(parent, PREFIX));
-  await writeFile(join(path, OWNER_FILE), `${process.pid} ${(await startOf(process.pid)) ?? '-'}\n`, { mode: 0o600 });
+  const path = join(cacheDir, 'try', `${PREFIX}${randomBytes(4).toString('hex')}`);
+  await writeAtomic(join(path, OWNER_FILE), `${process.pid} ${(await startOf(process.pid)) ?? '-'}\n`, 0o600);
   return { path, remove: () => rm(path, { recursive: true, force: true, maxRetries: 3 }) };
 }
 
@@ -28,10 +31,8 @@ export async function createRunFolder(cacheDir: string): Promise<RunFolder> {
  */
 export async function removeStaleFolders(cacheDir: string): Promise<string[]> {
   const parent = join(cacheDir, 'try');
-  const names = await readdir(parent).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return [];
-    throw error;
-  });
+  // createRunFolder reports a folder that cannot be used.
+  const names = await readdir(parent).catch(() => []);
   const removed: string[] = [];
   for (const name of names.filter((each) => each.startsWith(PREFIX))) {
     const path = join(parent, name);

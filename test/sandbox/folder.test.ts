@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseProfile } from '../../src/profile/parse.ts';
+import { findEtcdctl } from '../../src/sandbox/etcdctl.ts';
+import { findEtcd } from '../../src/sandbox/find.ts';
 import { createRunFolder, removeStaleFolders } from '../../src/sandbox/folder.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { createTryProfile } from '../../src/sandbox/profile.ts';
@@ -52,6 +54,18 @@ describe('folder of an embedded cluster', () => {
     expect(await removeStaleFolders(cache)).toEqual([]);
     for (const path of [nameless, garbled, other, outside]) expect(existsSync(path)).toBe(true);
     await rm(outside, { recursive: true });
+  });
+
+  it('names a cache folder that cannot be written, as the search for etcd does', async () => {
+    const cacheDir = join(cache, 'file');
+    await writeFile(cacheDir, '');
+    expect(await removeStaleFolders(cacheDir)).toEqual([]);
+    const unwritable = expect.stringContaining(`Could not write ${cacheDir}/`);
+    await expect(createRunFolder(cacheDir)).rejects.toMatchObject({ code: 'state', message: unwritable });
+    const options = { cacheDir, emit: () => {}, signal: new AbortController().signal };
+    await expect(findEtcdctl({ ...options, path: '' })).rejects.toMatchObject({ code: 'state', message: unwritable });
+    const etcd = findEtcd({ ...options, environment: {}, folders: [], sources: ['archive'] });
+    await expect(etcd).rejects.toMatchObject({ code: 'install', why: unwritable });
   });
 
   it('needs no cleanup before the first run', async () => {

@@ -2,6 +2,7 @@
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
+import { pretendPlatform } from '../../setup/platform.ts';
 import { MemoryCluster } from '../memory-cluster.ts';
 
 const cluster = new MemoryCluster(['root', 'backup']);
@@ -31,4 +32,23 @@ it('has what etcdctl needs, and the version of the API only for one that would s
   shown.push(await open());
   shown.push(await open('--client nobody'));
   await expect(shown.join('\n')).toMatchFileSnapshot('run.txt');
+});
+
+it('takes an etcdctl that was downloaded before, and says what is missing otherwise', async () => {
+  const show = (env = {}) => cluster.show('shell ./lab.yaml', { env: { SHELL: at('shell'), PATH: at('bin'), ...env } });
+  await writeProgram('shell', `echo "$PATH" >${at('seen')}`);
+  // Nothing can be downloaded into a file.
+  await writeFile(at('.cache'), '');
+  const shown: string[] = [];
+  for (const platform of ['darwin', 'linux'] as const) {
+    pretendPlatform(platform);
+    shown.push(await show());
+  }
+  cluster.clear('.cache');
+  await mkdir(at('.cache/etcd-wizard/etcdctl/3.5.16'), { recursive: true });
+  await writeProgram('.cache/etcd-wizard/etcdctl/3.5.16/etcdctl', '');
+  shown.push(await show(), cluster.nameWords(await readFile(at('seen'), 'utf8')), await show({ SHELL: at('none') }));
+  cluster.clear('.local');
+  shown.push(await show());
+  await expect(shown.join('\n').replaceAll(`.${process.pid}.`, '.PID.')).toMatchFileSnapshot('run-missing.txt');
 });
