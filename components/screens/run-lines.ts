@@ -67,7 +67,8 @@ const TIMED_CELLS = 10;
 /** @param end final status; it precedes the notes to stay visible in a small window */
 export function renderRunBody(view: RunView, end?: Rows): Rows {
   const { progress, cells } = view;
-  if (progress.hosts.length === 0) return [line('   ', dim(t`getting ready…`)), end, renderNotes(view)];
+  if (progress.hosts.length === 0)
+    return [progress.outcome === undefined && line('   ', dim(t`getting ready…`)), end, renderNotes(view)];
   // Sort by name instead of arrival, with pi2 before pi10.
   const hosts = progress.hosts.toSorted(
     (a, b) =>

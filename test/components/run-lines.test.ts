@@ -35,6 +35,23 @@ describe('the run screen', () => {
     detail?: string,
   ): RunEvent => ({ type: 'action', id, host, kind, state, detail });
 
+  test('cuts the output of a step that failed one cell before the edge', () => {
+    const state = applyEvents(
+      ...connected,
+      plan,
+      action('start:pi1', 'pi1', 'start', 'started'),
+      { type: 'log', host: 'pi1', stream: 'stderr', line: 'x'.repeat(99) },
+      action('start:pi1', 'pi1', 'start', 'failed', 'It ended.'),
+    );
+    expect(joinRows(renderRunBody(view(state))).split('\n')).toContain(`   | ${'x'.repeat(73)}…`);
+  });
+
+  test('is no longer getting ready once it has ended before the first host', () => {
+    const failed: RunEvent = { type: 'finished', outcome: 'failed', elapsedMs: 1, summary: [] };
+    expect(joinRows(renderRunBody(view(applyEvents())))).toBe('   getting ready…');
+    expect(joinRows(renderRunBody(view(applyEvents(failed))))).toBe('');
+  });
+
   test('shows a row per host, a column per step and the reason for waiting', () => {
     const state = applyEvents(
       ...connected,
