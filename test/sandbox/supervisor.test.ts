@@ -68,6 +68,14 @@ it.each([
   expect(await service.state(m1)).toBe(isWaiting ? 'starting: waiting for the other members' : 'failed: exit code 3');
 });
 
+it('keeps the last 500 lines of a log, cut to 4,000 characters, and shows 20 of a failed start', async () => {
+  await configure('seq 600; printf %04001d 0; echo; exit 1');
+  const { evidence } = await start().catch((thrown) => thrown);
+  const lines = [...Array.from({ length: 499 }, (_, index) => `${index + 102}`), '0'.repeat(4000)];
+  expect([await service.logs(m1, 999), evidence]).toEqual([lines, lines.slice(-20)]);
+  expect(await service.logs({ host: 'm2' }, 9)).toEqual([]);
+});
+
 it('kills a member that does not stop, and reports one without settings', async () => {
   await configure(`trap '' TERM; ${READY}; ${WAIT}`);
   await start();

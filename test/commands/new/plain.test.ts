@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { StoringVault } from '../../ca/vault/storing-vault.ts';
 import { HostedHome } from '../hosted-home.ts';
+import { listFacts } from '../living-facts.ts';
 
 const home = new HostedHome(['pi1']);
 const vault = new StoringVault();
@@ -55,4 +56,30 @@ it('sets Vault up before the first run, or says how to do it later', async () =>
   // Without the review and the steps, which other tests show.
   const text = shown.join('\n').replaceAll(/^New cluster\n(?:.*\n)*?.*q to leave> $|^\+ (?:.+\n)+\n/gm, '');
   await expect(text).toMatchFileSnapshot('plain-vault.txt');
+});
+
+it('tests each host as soon as it is typed, and asks for another user only at a terminal', async () => {
+  const { pi1 } = home.hosts;
+  pi1.records = listFacts(pi1.files, {
+    ...{ name: 'pi1', address: '10.0.11.7', peers: [], candidate: '3.5.16', installed: '3.5.16' },
+    ...{ running: undefined, dataDir: undefined },
+  });
+  await answer({});
+  // This accepts the key of the host.
+  await create('--yes');
+  const edit = async (isTyped: boolean, ...lines: string[]) => {
+    home.clear('.config/etcd-wizard/profiles');
+    const state = { version: 1, answered: ['name'], typed: {}, current: 'hosts' };
+    const hosts = [
+      { name: 'pi1', address: '10.0.11.1', dnsNames: [], ssh: { user: 'root', host: '127.0.0.1', port: pi1.port } },
+    ];
+    const draft = JSON.stringify({ ...state, answers: { name: 'garage', hosts } });
+    await writeFile(join(home.path, '.local/state/etcd-wizard/wizard-draft.json'), draft);
+    const shown = await home.show('new --plain', { isTyped, input: `${['y', 't 1', ...lines].join('\n')}\n` });
+    return shown.slice(shown.indexOf('  Checking'), shown.lastIndexOf('  1. '));
+  };
+  const shown = [await edit(true, ''), await edit(false)];
+  pi1.refusesLogins = false;
+  shown.push(await edit(true));
+  await expect(shown.join('\n').replaceAll(/[+−]SECONDS/g, 'SKEW')).toMatchFileSnapshot('plain-probes.txt');
 });

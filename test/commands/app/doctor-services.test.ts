@@ -1,0 +1,128 @@
+/** What the doctor's screens get for pasted text, and for the endpoints of a cluster in memory. */
+import { expect, it } from 'vitest';
+import type { DoctorReport } from '../../../components/doctor-services.ts';
+import { RememberedSecrets } from '../../../src/ca/remembered-secrets.ts';
+import { createDoctorServices } from '../../../src/commands/app/doctor-services.ts';
+import { getFix } from '../../../src/commands/app/operate.ts';
+import { createAppServices } from '../../../src/commands/app/services.ts';
+import type { AppCluster } from '../../../src/commands/try/start.ts';
+import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
+import { MemoryCluster } from '../memory-cluster.ts';
+import { CAUTIOUS, fakeIo } from './fake-io.ts';
+
+const cluster = new MemoryCluster();
+const open = (variables?: Record<string, string>, tried?: AppCluster) =>
+  createDoctorServices(fakeIo(cluster.path, variables), new RememberedSecrets(), () => tried);
+const { signal } = new AbortController();
+const REFUSED = 'dial tcp 10.0.11.1:2379: connect: connection refused';
+const FULL = 'etcdserver: mvcc: database space exceeded';
+const NONE = { endpoints: '', cacert: '', cert: '', key: '', ssh: '' };
+
+const outline = ({ title, findings, commands }: DoctorReport) =>
+  cluster.nameWords(
+    [
+      `${title}: ${findings.map(({ id, certainty }) => `${id} (${certainty})`).join(', ')}`,
+      ...commands.flatMap((group) => [group.title ?? '(no title)', ...group.commands.map((each) => `  ${each}`)]),
+    ].join('\n'),
+  );
+
+it('offers the commands of possible causes only if no cause is surer', async () => {
+  expect(outline(await open().explain(REFUSED))).toMatchInlineSnapshot(`
+    "Pasted text: member-down (possible), listens-elsewhere (possible), service-restarts (possible)
+    If this is the cause: A member is not running, so no program listens on its port
+      sudo ss -ltnp | grep -E ":(2379|2380)"
+    If this is the cause: etcd listens on another address or port than the one that is dialled
+      sudo ss -ltnp | grep etcd
+    To confirm the cause
+      etcd-wizard doctor --endpoints https://10.0.11.1:2379 --ssh 10.0.11.1"
+  `);
+  expect(outline(await open().explain(`${REFUSED}\n${FULL}`))).toMatchInlineSnapshot(`
+    "Pasted text: quota-exceeded (proved), member-down (possible), listens-elsewhere (possible), service-restarts (possible)
+    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE)
+      etcdctl endpoint status -w json
+      etcdctl --command-timeout=60s defrag --cluster
+      etcdctl alarm disarm
+    To confirm the cause
+      etcd-wizard doctor --endpoints https://10.0.11.1:2379 --ssh 10.0.11.1"
+  `);
+});
+
+it('proposes what to inspect: the saved cluster, else the pasted address, else that of the shell', async () => {
+  const shell = { ETCDCTL_ENDPOINTS: 'https://a:1', ETCDCTL_CACERT: 'ca', ETCDCTL_CERT: 'crt', ETCDCTL_KEY: 'key' };
+  const propose = async (text: string, variables = {}) => (await open(variables).explain(text)).inspectable;
+  expect(await propose(FULL)).toEqual(NONE);
+  expect(await propose(FULL, shell)).toEqual({
+    ...NONE,
+    endpoints: 'https://a:1',
+    cacert: 'ca',
+    cert: 'crt',
+    key: 'key',
+  });
+  expect(await propose(REFUSED, shell)).toEqual({ ...NONE, endpoints: 'https://10.0.11.1:2379', ssh: '10.0.11.1' });
+  const hosts = [{ name: 'pi1', address: '10.0.11.1' }];
+  await createAppServices(fakeIo(cluster.path)).saveProfile({ schemaVersion: 1, name: 'attic', hosts });
+  expect(await propose(REFUSED, shell)).toEqual({ profile: 'attic' });
+});
+
+it('proposes nothing for a log without a fault', async () => {
+  const { findings, commands, inspectable } = await open().explain(
+    '{"level":"info","ts":"2026-01-01T00:00:00Z","caller":"etcdserver/server.go:1","msg":"ready to serve client requests"}',
+  );
+  expect([findings, commands, inspectable]).toEqual([[], [], undefined]);
+});
+
+it('names typed endpoints in the title, and has no run that fixes them', async () => {
+  const { ca: cacert, cert, key } = cluster.state.clients.paths('root');
+  const [first, second] = cluster.etcd.members.map(({ clientUrl }) => clientUrl);
+  const ssh = `root@127.0.0.1:${cluster.hosts.pi1.port} root@127.0.0.1:${cluster.hosts.pi2.port}`;
+  cluster.etcd.isFull = true;
+  const target = { endpoints: `${first}, ${second},`, cacert, cert, key, ssh };
+  const report = await open().diagnose(target, CAUTIOUS, () => {}, signal);
+  expect([report.fix, report.opens, report.inspection?.evidence.door]).toEqual([undefined, undefined, 'endpoints']);
+  expect(outline(report).replaceAll(/--endpoints=.* --key=\S+/g, 'FLAGS')).toMatchInlineSnapshot(`
+    "127.0.0.1:ETCD-pi1, 127.0.0.1:ETCD-pi2: quota-exceeded (proved)
+    (no title)
+      etcdctl FLAGS endpoint status -w json
+      etcdctl FLAGS --command-timeout=60s defrag --cluster
+      etcdctl FLAGS alarm disarm"
+  `);
+});
+
+it('inspects the practice cluster while it runs, without commands for a profile', async () => {
+  const diagnose = (tried?: AppCluster, before?: DoctorReport) =>
+    open({}, tried).diagnose({ embedded: 'try' }, CAUTIOUS, () => {}, signal, before);
+  await expect(diagnose()).rejects.toThrow('nothing of try runs any more');
+  const inspection = explainText(FULL, { now: 0 });
+  const given: unknown[] = [];
+  const fakeCluster = {
+    inspect: async (_: unknown, { timeout, before }: { timeout: number; before: unknown }) => {
+      given.push([timeout, before]);
+      return inspection;
+    },
+  } as unknown as AppCluster;
+  const report = await diagnose(fakeCluster);
+  await diagnose(fakeCluster, report);
+  expect(given).toEqual([
+    [60, undefined],
+    [60, inspection],
+  ]);
+  expect(report.opens).toEqual([]);
+  expect(outline(report)).toMatchInlineSnapshot(`
+    "try: quota-exceeded (proved)
+    (no title)
+      etcdctl endpoint status -w json
+      etcdctl --command-timeout=60s defrag --cluster
+      etcdctl alarm disarm"
+  `);
+});
+
+it('has a replay fix what was inspected, unless it renews certificates', async () => {
+  const pasted = await open().explain(FULL);
+  const inspection = { ...explainText(FULL, { now: 0 }), evidence: EMPTY_EVIDENCE };
+  const fixes = { ...pasted, inspection };
+  const remediation = { clocks: [], effective: {}, closed: [], dropIns: [], names: [], restarts: [] };
+  expect(await getFix({ kind: 'replay', fixes })).toEqual({ remediation });
+  expect(await getFix({ kind: 'replay', fixes, renew: 'due' })).toEqual({ renew: 'due' });
+  expect(await getFix({ kind: 'replay', fixes: pasted })).toEqual({});
+});
