@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { toText, toTexts } from '../../components/lines.ts';
 import { renderCommands, splitCommand } from '../../components/screens/doctor-commands.ts';
-import { renderChange, renderMatrices } from '../../components/screens/doctor-lines.ts';
+import { renderChange, renderChecks, renderMatrices } from '../../components/screens/doctor-lines.ts';
 import type { Matrix } from '../../src/doctor/matrix.ts';
 import { displayWidth } from '../../src/terminal/width.ts';
 import { must } from '../setup/process.ts';
@@ -70,4 +70,15 @@ test('a matrix wider than the window lists only the failed connections', () => {
   expect(lines[1]).toContain('64 came through');
   expect(lines[2]).toContain('✗ etcd-member-0 → etcd-member-3: CA');
   expect(renderMatrices([matrix], 200).map(toText)[1]).toContain('→ etcd-member-0');
+});
+
+test('checks of a host go on in another row when they do not fit', () => {
+  const checks = [
+    { host: 'pi1', check: 'SSH', state: 'done' },
+    { host: 'pi1', check: 'clock', state: 'done', detail: '+0.1 s' },
+    { host: 'pi1', check: 'TLS', state: 'failed', detail: 'expired' },
+  ] as const;
+  const render = (cells: number) => toTexts(renderChecks(new Map([['pi1', [...checks]]]), cells));
+  expect(render(53)).toEqual(['   pi1       ✓ SSH   ✓ clock +0.1 s   ✗ TLS: expired']);
+  expect(render(52)).toEqual(['   pi1       ✓ SSH   ✓ clock +0.1 s', '             ✗ TLS: expired']);
 });
