@@ -239,7 +239,7 @@ function checkUsages(planned: readonly PlannedCertificate[], refused: readonly L
     : [];
 }
 
-const ADDRESS = /(?<![\w.:/-])\d{1,3}(?:\.\d{1,3}){3}(?![\w.]|\/\d)/g;
+const ADDRESS = /(?<![\w.:/-])\d{1,3}(?:\.\d{1,3}){3}(?!\.?\w|\/\d)/g;
 const OF_MEMBER = /\b(?:node|member|server|host|machine|etcd)s?\b/i;
 
 /** Hosts that are dialled as members: in URLs of etcd's ports, and in sentences about members. */
