@@ -1,7 +1,6 @@
 /** What is kept of files that hold no certificate. file-evidence.system.test.ts compares with Go and OpenSSL. */
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { expect, it } from 'vitest';
-import type { FileEvidence } from '../../src/doctor/evidence.ts';
 import { buildFileEvidence } from '../../src/doctor/file-evidence.ts';
 import { parseCrl } from '../../src/pki/crl.ts';
 import { writeCrl } from '../../src/pki/crl-writer.ts';
@@ -17,10 +16,9 @@ const REQUEST = 'CERTIFICATE REQUEST';
 /** The outer form of a request: content, algorithm and signature, all empty. */
 const FAKE_REQUEST = toPem(REQUEST, Buffer.from('300730003000030100', 'hex'));
 
-const asDer = (what: string) =>
-  ({ form: 'der', damage: `it is ${what} in binary form (DER); etcd reads PEM` }) as const;
+const asDer = (what: string) => ({ form: 'der', damage: `it is ${what} in binary form (DER); etcd reads PEM` });
 
-it.each<[what: string, content: string | Buffer, evidence: object & Pick<FileEvidence, 'form'>]>([
+it.each<[what: string, content: string | Buffer, evidence: object]>([
   ['a certificate as DER', CERTIFICATE, asDer('a certificate')],
   ['a public key as DER', publicKey.export({ type: 'spki', format: 'der' }), asDer('a public key')],
   ['a private key as DER', KEY, asDer('a private key')],
