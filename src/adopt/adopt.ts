@@ -1,6 +1,7 @@
 /** Reads a running cluster that was built without etcd-wizard. Nothing on its hosts changes. */
 
 import { isIP } from 'node:net';
+import { asWizardError } from '../base/errors.ts';
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { CopySecrets } from '../etcd/host-timers.ts';
@@ -60,8 +61,8 @@ async function findMembers(options: AdoptOptions, opened: Transport[]) {
   const named = await connectAll(options, options.hosts, opened);
   // Without TLS members list each other to anyone. The CA's key may be on a host that is still to be found.
   const isPlain = named[0]?.running.clientUrls.some((url) => url.startsWith('http:'));
-  const { known, ca } = isPlain ? { known: named } : await findSigningCa(named, options, opened);
-  const { client, credentials = { caPem: '' } } = (await getClient(ca, known, options)) ?? {};
+  const { known, ca, unread } = isPlain ? { known: named } : await findSigningCa(named, options, opened);
+  const { client, credentials = { caPem: '' } } = (await getClient(ca, known, options, unread)) ?? {};
   const list = await listMembers(known, credentials);
   const missing = list.filter((each) => findRunning(known, each) === undefined);
   const others = await Promise.all(missing.map((each) => connectOther(options, known, each, credentials, opened)));
@@ -80,10 +81,16 @@ async function findSigningCa(named: Connected[], options: AdoptOptions, opened: 
   const ca = await findCaOn(named, options);
   if (ca?.authority) return { known: named, ca };
   const known = [...named];
-  // It may have left the cluster since.
-  for (const host of listInitialHosts(named))
-    known.push(...(await connectAll(options, [{ ...named[0]?.login, host }], opened).catch(() => [])));
-  return { known, ca: await findCaOn(known, options) };
+  const unread: string[] = [];
+  for (const host of listInitialHosts(named)) {
+    try {
+      known.push(...(await connectAll(options, [{ ...named[0]?.login, host }], opened)));
+    } catch (thrown) {
+      // No reason to stop: it may have left the cluster since.
+      unread.push(t`The key may be on ${host}, which could not be read: ${asWizardError(thrown).message}`);
+    }
+  }
+  return { known, ca: await findCaOn(known, options), unread };
 }
 
 async function describeCluster(
@@ -159,9 +166,15 @@ function findRunning(connected: readonly Connected[], { name, peerUrls }: EtcdMe
 
 /**
  * A client certificate for this machine: issued by the CA, with a key as the profile will have it, else one that lies on a member.
+ * @param unread sentences about hosts that could not be searched
  * @throws AdoptionError without either
  */
-async function getClient(ca: FoundCa | undefined, given: readonly Connected[], options: AdoptOptions) {
+async function getClient(
+  ca: FoundCa | undefined,
+  given: readonly Connected[],
+  options: AdoptOptions,
+  unread: readonly string[] = [],
+) {
   if (ca === undefined) return undefined;
   const isPod = given.some(({ running }) => running.image !== undefined);
   const spec = { ...CLIENT, ...(isPod && { keyAlgorithm: ca.keyAlgorithm }) };
@@ -172,6 +185,7 @@ async function getClient(ca: FoundCa | undefined, given: readonly Connected[], o
   if (found === undefined)
     throw new AdoptionError([
       t`The key of the CA "${ca.keyless[0]}" is on none of the members, and no certificate for clients either: without one the members do not answer. Name the key’s file on this machine with --ca-key FILE.`,
+      ...unread,
     ]);
   const client: IssuedLeaf = { spec, ...found };
   return { client, credentials: { caPem: trusted, certPem: client.certificatePem, keyPem: client.keyPem } };

@@ -14,6 +14,7 @@ import type { RunEnd } from '../../frontends/run-types.ts';
 import { performOperation } from '../../operations/index.ts';
 import type { Fix } from '../../operations/repair/operation.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
+import { displayWidth, pad } from '../../terminal/width.ts';
 import { diagnoseEvidence, type Inspection } from './diagnosis.ts';
 import { inspectProfile } from './inspect.ts';
 import { createInspectOptions } from './inspect-options.ts';
@@ -172,14 +173,16 @@ function compareFindings(before: Diagnosis, after: Diagnosis): string[] {
   const still = new Set(after.findings.map(({ id }) => id));
   const known = new Set(before.findings.map(({ id }) => id));
   const where = (hosts: readonly string[]) => hosts.filter((host) => host !== '').join(', ');
+  const [remains, fixed, added] = [t`remains`, t`fixed`, t`new`];
+  const width = Math.max(...[remains, fixed, added].map(displayWidth));
   const line = (mark: string, word: string, { title, hosts }: Diagnosis['findings'][number]) =>
-    cleanLine(`${mark} ${word}  ${where(hosts) === '' ? '' : `${where(hosts)}: `}${title}`);
+    cleanLine(`${mark} ${pad(word, width)}  ${where(hosts) === '' ? '' : `${where(hosts)}: `}${title}`);
   // A possible cause that is gone was not necessarily fixed, so it is listed only without better findings.
   const sure = before.findings.filter(({ certainty }) => certainty !== 'possible');
   return [
     ...(sure.length > 0 ? sure : before.findings).map((each) =>
-      still.has(each.id) ? line('✗', 'remains', each) : line('✓', 'fixed  ', each),
+      still.has(each.id) ? line('✗', remains, each) : line('✓', fixed, each),
     ),
-    ...after.findings.filter(({ id }) => !known.has(id)).map((each) => line('✗', 'new    ', each)),
+    ...after.findings.filter(({ id }) => !known.has(id)).map((each) => line('✗', added, each)),
   ];
 }
