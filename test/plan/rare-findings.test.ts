@@ -1,10 +1,23 @@
 /** Findings for rarer states of CAs and hosts, with their whole texts. */
 import { expect, it } from 'vitest';
+import { stop } from '../../src/plan/finding.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
 import { planMembers } from '../operations/plans.ts';
-import { factsOf, fakeCa, healthyWorld, newWorld, rootFile, stopMember, stopsOf, type World } from './fixtures.ts';
-import { adoptedWorld } from './worlds.ts';
+import {
+  factsOf,
+  fakeCa,
+  healthyWorld,
+  newWorld,
+  observe,
+  on,
+  rootFile,
+  stopMember,
+  stopsOf,
+  type World,
+} from './fixtures.ts';
+import { listens } from './preflight-cases.ts';
+import { adoptedWorld, podWorld } from './worlds.ts';
 
 const change = (world: World, ...changes: ((world: World) => unknown)[]): World => {
   for (const each of changes) each(world);
@@ -38,6 +51,15 @@ const ONE = { hosts: [{ name: 'pi1', address: '10.0.11.1', ssh: { user: 'pi', ho
 const LEAVES = { leavingId: 'pi3' };
 const retires = newWorld().input.profile.hosts[2];
 const LIMITED = { certificates: { clients: [{ commonName: 'root' }, { commonName: 'app', access: [] }] } };
+const withMember = (index: number, more: object) => (world: World) =>
+  Object.assign(world.input.observed?.members[index] ?? {}, more);
+const failArchive = ({ input }: World) => {
+  const finding = stop('archive', ['pi1'], { what: 'It could not be downloaded.', why: 'Why.', remedy: ['Do this.'] });
+  input.archives = { found: {}, findings: [finding] };
+};
+const ARCHIVE = { etcd: { install: 'archive', version: '3.5.36' } };
+const dialFrom = (world: World) => (factsOf(world, 'pi1').sources = { '10.0.21.1': '10.9.0.1' });
+const TWO = [1, 2].map((n) => ({ name: `pi${n}`, address: `10.0.${n}1.1` }));
 
 /** Ids of the findings that are compared. */
 it.each<[string, ids: string, () => Plan]>([
@@ -94,6 +116,52 @@ it.each<[string, ids: string, () => Plan]>([
       for (const member of Object.values(world.input.state.adopted ?? {})) member.isControlPlane = true;
       return planMembers(world, { leavingId: '3', joins: 'pi3' });
     },
+  ],
+  [
+    'a learner whose data is gone',
+    'wal-lost',
+    () => plan(healthyWorld(), lose, observe, withMember(2, { isLearner: true, clientUrls: ['a'] })),
+  ],
+  [
+    'a member without a name that another run may have added',
+    'member-surplus',
+    () => {
+      const world = healthyWorld();
+      world.input.observed?.members.push({
+        id: '255',
+        name: '',
+        peerUrls: ['https://pi9:2380'],
+        clientUrls: [],
+        isLearner: true,
+      });
+      return planMembers(world, {});
+    },
+  ],
+  ['static pods under OpenRC', 'init', () => plan(podWorld(), on('pi1', { init: 'openrc' }))],
+  [
+    'an unknown flag of a static pod',
+    'unknown-flag',
+    () => plan(podWorld({ etcd: { version: '3.5.24', extraArgs: { 'no-such': 1 } } })),
+  ],
+  [
+    'a port for metrics that is taken',
+    'port-in-use',
+    () => plan(newWorld({ etcd: { metricsUrl: 'http://127.0.0.1:2381' } }), listens(2381, '127.0.0.1', 'nginx', 7)),
+  ],
+  [
+    'a host without names that dials from another address',
+    'peer-source',
+    () => plan(newWorld({ hosts: TWO }), dialFrom),
+  ],
+  [
+    'no archive for a new cluster',
+    'archive',
+    () => plan(newWorld(ARCHIVE), on('pi1', { etcd: undefined }), failArchive),
+  ],
+  [
+    'no archive for a running cluster',
+    'archive',
+    () => plan(healthyWorld(), ({ input }) => (input.profile = newWorld(ARCHIVE).input.profile), failArchive),
   ],
 ])('%s: %s', (_, ids, make) => {
   const all = make().findings;

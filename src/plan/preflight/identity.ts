@@ -7,7 +7,7 @@ import { formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
-import { compareMemberList, listMembers } from '../../etcd/members.ts';
+import { compareMemberList, formatMemberId, listMembers } from '../../etcd/members.ts';
 import { toHttps } from '../../etcd/peer-tls.ts';
 import { parseFlagVariables } from '../../etcd/static-pod.ts';
 import { mayServePlain } from '../adopted.ts';
@@ -184,9 +184,10 @@ export const checkMembership: Check = ({ input: { profile, observed, allowed }, 
   const difference = compareMemberList(listed, expected);
   const isStarted = (host: string) => !observed && hosts.some(({ name, hasStarted }) => name === host && hasStarted);
   const missing = difference.missing.flatMap(({ host }) => (host === allowed.joining || isStarted(host) ? [] : host));
-  const surplus = (observed ? difference.surplus : [])
-    .map(({ name, peerUrls }) => name || formatList(peerUrls))
-    .filter((name) => !allowed.off?.includes(name));
+  const unknown = compareMemberList(observed?.members ?? [], expected).surplus.filter(
+    ({ name }) => !allowed.off?.includes(name),
+  );
+  const surplus = unknown.map(({ name, peerUrls }) => name || formatList(peerUrls));
   const why = t`A replay never changes who belongs to the cluster; that is done one member at a time, with a check of the quorum before each step.`;
   return [
     missing.length > 0 &&
@@ -206,7 +207,10 @@ export const checkMembership: Check = ({ input: { profile, observed, allowed }, 
         remedy: [
           ...(allowed.postpones ? [t`If another run has added it just now, run the same command again.`] : []),
           t`Put it back into the profile, or take it out of the cluster:`,
-          ...surplus.map((name) => formatCommand('member', 'remove', profileArg, quote(name))),
+          // A member that was never started has no name yet.
+          ...unknown.map(({ name, id }) =>
+            formatCommand('member', 'remove', profileArg, quote(name || formatMemberId(id))),
+          ),
         ],
       }),
   ];
