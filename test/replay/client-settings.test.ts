@@ -6,12 +6,19 @@ import { listClientAdvice } from '../../src/replay/client-settings.ts';
 
 const [FIRST, SECOND, THIRD] = [1, 2, 3].map((host) => `https://10.0.11.${host}:2379`) as [string, string, string];
 /** @param found files by host, each with the endpoints in it */
-const advise = (found: Record<string, string[]>, now: readonly string[], plain = false, before = [FIRST, SECOND]) =>
+const advise = (
+  found: Record<string, string[] | undefined>,
+  now: readonly string[],
+  plain = false,
+  before = [FIRST, SECOND],
+) =>
   listClientAdvice(
     new Map(
       Object.entries(found).map(([host, lines]) => [
         host,
-        { exec: async () => ({ stdout: Buffer.from(lines.join('\n')) }) } as unknown as Transport,
+        {
+          exec: async () => (lines ? { stdout: Buffer.from(lines.join('\n')) } : Promise.reject(new Error('gone'))),
+        } as unknown as Transport,
       ]),
     ),
     before,
@@ -51,13 +58,22 @@ it('is empty while the endpoints stay the same', async () => {
   expect(await advise({}, [SECOND, FIRST])).toEqual([]);
 });
 
-it.each([
-  ['/etc/systemd/system/k3s.service.env', `K3S_DATASTORE_ENDPOINT='${FIRST},${THIRD}'`],
-  ['/etc/rancher/rke2/config.yaml', 'sudo systemctl restart rke2-server'],
-  ['/etc/rancher/k3s/config.yaml', 'sudo systemctl restart k3s'],
-  ['/etc/prometheus/prometheus.yml', "- targets: ['10.0.11.1:2379', '10.0.11.3:2379']"],
-])('has the line or the restart for %s', async (file, line) => {
-  const text = (await advise({ pi2: [`${file}:10.0.11.2:2379`] }, [FIRST, THIRD])).join('\n');
-  expect(text).toContain(`  pi2: ${file}\n`);
-  expect(text).toContain(`  ${line}`);
+it('has the line and the restart for each program, and leaves out a host that cannot be asked', async () => {
+  const files = [
+    ...['/etc/kubernetes/manifests/kube-apiserver.yaml', '/etc/systemd/system/k3s.service.env', '/etc/default/k3s'],
+    ...['/etc/rancher/rke2/config.yaml', '/etc/rancher/k3s/config.yaml', '/etc/patroni/config.yml'],
+    ...['/etc/prometheus/prometheus.yml', '/etc/calico/calicoctl.cfg', '/etc/environment', '/etc/profile.d/etcd.sh'],
+  ];
+  const advice = await advise({ pi1: undefined, pi2: files.map((file) => `${file}:10.0.11.2:2379`) }, [FIRST, THIRD]);
+  expect(advice.join('\n')).toMatchSnapshot();
+});
+
+it('names a file that has all former members after one has joined, but not one with a choice of them', async () => {
+  const lines = [
+    '/etc/environment:10.0.11.1:2379',
+    '/etc/environment:10.0.11.2:2379',
+    '/etc/default/k3s:10.0.11.1:2379',
+  ];
+  const advice = await advise({ pi1: lines }, [FIRST, SECOND, THIRD]);
+  expect(advice.filter((line) => line.startsWith('  pi1: '))).toEqual(['  pi1: /etc/environment']);
 });

@@ -33,7 +33,7 @@ async function grant(to: string, { isKnown = false, typed = [], ...options }: Gi
   const secret = async (question: unknown) => typed[shown.push(question) - 1];
   const run = {
     interaction: { secret },
-    emit: (event) => void shown.push(event),
+    emit: (event: unknown) => void shown.push(event),
     signal: new AbortController().signal,
   };
   const request = { profile, to, isKnown, options: { acceptNewHostKeys: true, ...options } };

@@ -5,18 +5,20 @@ import { settleMembers } from '../../../src/operations/members/settle.ts';
 import type { ConvergeOptions } from '../../../src/replay/options.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { type FakeMembers, serveMembers } from '../../health/fake-members.ts';
+import { formatOutcome } from '../../replay/outcome.ts';
 
 let members: FakeMembers | undefined;
 afterEach(() => members?.close());
 
 /** @param newcomers only the profile knows of them */
 async function settle(list: readonly string[], newcomers: readonly string[], change: Partial<MemberChange>) {
-  members = await serveMembers(list);
-  const { ports } = members;
-  const hosts = [...ports.keys(), ...newcomers].map((name) => ({
+  // Closed only when the members have their ports.
+  const absent = await serveMembers(newcomers);
+  members = await serveMembers(list).finally(absent.close);
+  const hosts = [...members.ports, ...absent.ports].map(([name, clientPort]) => ({
     name,
     address: '127.0.0.1',
-    clientPort: ports.get(name) ?? Number(name.slice(2)),
+    clientPort,
     peerPort: 1000 + Number(name.slice(2)),
   }));
   const options: Partial<ConvergeOptions> = {
@@ -54,6 +56,20 @@ it.each<[string, string[], string[], Partial<MemberChange>, object]>([
     { leaves },
     { taking: 'pi1 pi2', leavingId: '3', leavingServes: true, skipped: ['pi4'] },
   ],
+  [
+    'an interrupted change keeps who leaves',
+    ['pi1', 'pi2', 'pi3'],
+    [],
+    { leaves, continues: true, leavingId: '2' },
+    { taking: 'pi1 pi3', leavingId: '2', leavingServes: true },
+  ],
+  [
+    'an interrupted change whose member has left',
+    ['pi1', 'pi2'],
+    [],
+    { leaves, continues: true, leavingId: '3' },
+    { taking: 'pi1 pi2' },
+  ],
   ['one of two hosts joins', ['pi1', 'pi2', 'pi3'], ['pi4', 'pi5'], { joins: 'pi4' }, { taking: 'pi1 pi2 pi3 pi4' }],
   ['an interrupted member joins again', ['pi1', 'pi2 learner'], [], { joins: 'pi2' }, { taking: 'pi1 pi2' }],
 ])('%s', async (_what, list, newcomers, change, expected) => {
@@ -63,10 +79,13 @@ it.each<[string, string[], string[], Partial<MemberChange>, object]>([
 it.each<[string, string[], Partial<MemberChange>]>([
   ['Without pi3 homelab would lose its majority.', ['pi1', 'pi2 off', 'pi3'], { leaves }],
   ['pi3 is the only member of homelab.', ['pi3'], { leaves }],
+  ['pi1 is the only member of homelab.', ['pi1'], { leaves: { name: 'pi1' }, joins: 'pi9' }],
   ['homelab has no member pi3.', ['pi1', 'pi2'], { leaves }],
   ['pi9 cannot join now: pi2 does not serve.', ['pi1', 'pi2 off', 'pi3'], { joins: 'pi9' }],
   ['pi9 cannot join now: pi2 has not finished joining.', ['pi1', 'pi2 learner'], { joins: 'pi9' }],
   ['The members of homelab cannot be changed now.', ['pi1 off', 'pi2 off'], { joins: 'pi9' }],
 ])('refuses with "%s" where the members are %j', async (message, list, change) => {
-  await expect(settle(list, ['pi9'], change)).rejects.toMatchObject({ message });
+  const error = await settle(list, ['pi9'], change).catch((thrown: unknown) => thrown);
+  expect(error).toMatchObject({ message });
+  expect(formatOutcome(error)).toMatchSnapshot();
 });

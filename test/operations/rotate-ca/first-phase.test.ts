@@ -8,6 +8,7 @@ import { inspectCertificates } from '../../../src/pki/certificate.ts';
 import type { ControllerState, KnownCa } from '../../../src/plan/controller-state.ts';
 import { stop } from '../../../src/plan/finding.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
+import { formatOutcome, settle } from '../../replay/outcome.ts';
 
 const NOW = Date.UTC(2026, 10, 21, 12);
 const DAY = 86_400_000;
@@ -99,7 +100,10 @@ describe('the first phase of another CA', () => {
       'it cannot sign',
       {
         source: source({
-          inspect: async () => ({ ...createFacts('x'), findings: [stop('x', [], { what: '', why: '' })] }),
+          inspect: async () => ({
+            ...createFacts('x'),
+            findings: [stop('x', [], { what: 'It cannot sign.', why: 'Why.', remedy: ['Do this.'] })],
+          }),
         }),
       },
       'preflight',
@@ -107,7 +111,42 @@ describe('the first phase of another CA', () => {
     ['this machine does not know the cluster', { state: { ca: {}, issued: {}, clients: {} } }, 'state'],
   ])('is refused when %s', async (_, changes, code) => {
     const more = typeof changes === 'function' ? changes() : changes;
-    await expect(begin({ profile: profileOf({ ca: EXTERNAL }), ...more })).rejects.toMatchObject({ code });
+    const end = await settle(begin({ profile: profileOf({ ca: EXTERNAL }), ...more }));
+    expect(end).toMatchObject({ error: { code } });
+    expect(formatOutcome(end)).toMatchSnapshot();
+  });
+
+  const WITH_KEY = { ...EXTERNAL, existing: { certFile: 'ca.pem', keyFile: 'ca.key' } };
+  it.each([
+    ['an external one', EXTERNAL, undefined, true],
+    ['an adopted one with its key', WITH_KEY, {}, true],
+    ['an adopted one without its key', EXTERNAL, {}, false],
+    ['its own without its key', {}, undefined, false],
+  ])('knows whether the former CA can sign meanwhile: %s', async (_, ca, adopted, signs) => {
+    const former = profileOf({ ca }).ca;
+    const { rotation } = await begin({ former, state: { ...stateWith({ hasKey: false }), adopted } });
+    expect(rotation.signer).toEqual(signs ? former : undefined);
+  });
+
+  it('has a CA that signs at once issue the certificate for trial, and keeps the chains and both old CAs', async () => {
+    const inspect = async () => ({
+      ...createFacts('Root', 'now'),
+      anchors: { client: external.certificatePem },
+      chainPem: 'new',
+    });
+    const open = async () => ({ issue: async (specs: unknown[]) => specs.map((spec) => ({ spec })) }) as never;
+    const state = stateWith({ chainPem: 'old' });
+    state.ca.peer = { certificatePem: external.certificatePem, hasKey: true };
+    const { rotation, client } = await begin({
+      profile: profileOf({ ca: EXTERNAL }),
+      state,
+      source: source({ inspect, open }),
+    });
+    expect(client?.spec.id).toBe('client/root');
+    expect(rotation.cas.client).toEqual({
+      from: { certificatePem: old.certificatePem + external.certificatePem, chainPem: 'old', keyFile: 'ca-key.pem' },
+      to: { certificatePem: external.certificatePem, chainPem: 'new' },
+    });
   });
 });
 

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import type { ActionOf } from '../../../src/plan/types.ts';
-import { sendArchive } from '../../../src/replay/apply/archive.ts';
+import { sendArchive, switchPrograms } from '../../../src/replay/apply/archive.ts';
 import type { ApplyContext } from '../../../src/replay/options.ts';
 import { answeringHost } from '../../hosts/answering-host.ts';
 
@@ -56,4 +56,28 @@ it.each([
 ])('fails with %s', async (_, lines, why) => {
   const { end } = await send(lines, 1);
   expect(end).toMatchObject({ code: 'install', host: 'pi1', why: expect.stringContaining(why) });
+});
+
+it('a release is activated with a place for the programs that it replaces', async () => {
+  const host = answeringHost('pi1', (_, { args }) => ({ code: 1, stdout: args?.join('\n') }));
+  const context = {
+    profile: { name: 'lab' },
+    stamp: 'STAMP',
+    transports: new Map([['pi1', host]]),
+    touched: new Set(),
+    emit() {},
+  };
+  const action = { host: 'pi1', version: '3.6.1', replace: ['/usr/local/bin/etcd'] };
+  await expect(switchPrograms(context as never, action as never)).rejects.toMatchObject({
+    code: 'install',
+    message: 'pi1: etcd 3.6.1 could not be installed.',
+    step: 'activate etcd 3.6.1',
+    evidence: [
+      '/usr/local/lib/etcd-wizard',
+      'etcd-v3.6.1',
+      '/usr/local/bin',
+      '/var/backups/etcd-wizard/lab/STAMP',
+      ...action.replace,
+    ],
+  });
 });

@@ -58,6 +58,11 @@ describe('a release archive', () => {
       [...without('etcdutl'), { name: `${TOP}/etcdutl`, content: elf('s390x') }],
       /Its etcdutl is for s390x/,
     ],
+    [
+      'names that begin with ./',
+      usual(`./${TOP}`),
+      /^It names its files "\.\/etcd-v3.*\/etcd", not as an etcd release does\.$/,
+    ],
     ['a folder’s name that is an option', usual('-rf'), /do not lie in one folder/],
   ];
   it.each(REFUSED)('is refused with %s', async (_, entries, why) => {

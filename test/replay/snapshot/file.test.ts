@@ -1,9 +1,10 @@
 /** What is no snapshot is refused before anything is read from it. */
+import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { readSnapshotFile } from '../../../src/replay/snapshot/file.ts';
+import { inspectSnapshotFile, readSnapshotFile } from '../../../src/replay/snapshot/file.ts';
 import { MemoryEtcd } from '../../commands/memory-etcd.ts';
 
 let folder: string;
@@ -26,4 +27,12 @@ it.each([
   ['empty.db', 'It is cut off, or no snapshot of etcd.'],
 ])('refuses %s', async (name, why) => {
   await expect(readSnapshotFile(join(folder, name))).rejects.toMatchObject({ code: 'bad-input', why });
+});
+
+it('has the checksum of the whole file, if that at its end is right', async () => {
+  const checksum = createHash('sha256').update(whole).digest('hex');
+  expect(await inspectSnapshotFile(join(folder, 'whole.db'))).toMatchObject({ checksum });
+  writeFileSync(join(folder, 'damaged.db'), Buffer.concat([whole.subarray(0, -32), Buffer.alloc(32)]));
+  const why = 'It is damaged: its checksum is wrong.';
+  await expect(inspectSnapshotFile(join(folder, 'damaged.db'))).rejects.toMatchObject({ code: 'bad-input', why });
 });
