@@ -1,6 +1,6 @@
 /** `certs renew --timer`: this computer renews the certificates by itself. */
 
-import { resolve } from 'node:path';
+import { isAbsolute, resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
@@ -87,7 +87,24 @@ async function prepareTimer(io: CommandIo, name: string, access: TextfileOptions
     });
   const loaded = await openProfile(io, name);
   const unreachable = await checkUnattended(io, name, loaded, access, scheduler.sshAgent);
+  assertWholePaths(loaded.profile);
   return { scheduler, unreachable, job: createJob(io, name, loaded.profile.name, access) };
+}
+
+/** @throws WizardError for files that only a run in the current folder finds */
+function assertWholePaths({ ca: { existing, vault }, hosts }: LoadedProfile['profile']): void {
+  const local = existing?.host === undefined ? existing : undefined;
+  const keys = hosts.map(({ ssh }) => ssh.identityFile);
+  const paths = new Set([local?.certFile, local?.keyFile, local?.chainFile, vault?.caFile, ...keys]);
+  // ssh reads "%d" as the home folder.
+  const relative = [...paths].flatMap((path) =>
+    path === undefined || isAbsolute(path) || /^[~%]/.test(path) ? [] : path,
+  );
+  if (relative.length > 0)
+    throw new WizardError('bad-profile', t`The timer would not find ${formatList(relative)}.`, {
+      why: t`A relative path starts in the current folder, and the timer runs in another one.`,
+      next: [t`Write whole paths into the profile:`, ...relative.map((path) => `  ${resolve(path)}`)],
+    });
 }
 
 /** The same command with the same files, whoever starts it. */

@@ -90,6 +90,18 @@ it('changes nothing if the scheduler or the CA cannot be used, and keeps other l
   await expect(shown.join('\n')).toMatchFileSnapshot('timer-refused.txt');
 });
 
+it('refuses paths in the profile that only a run in this folder finds', async () => {
+  await writeFile(at('ca.crt'), cluster.authority?.caPem ?? '');
+  await writeFile(at('ca.key'), cluster.authority?.caKeyPem ?? '', { mode: 0o600 });
+  const shown = [];
+  for (const folder of ['.', cluster.path]) {
+    const files = `{ certFile: ${folder}/ca.crt, keyFile: ${folder}/ca.key }`;
+    await cluster.configure(`ca: { source: existing, dedicated: true, existing: ${files} }`);
+    shown.push(await show('--yes --json'));
+  }
+  await expect(shown.join('\n')).toMatchFileSnapshot('timer-relative.txt');
+});
+
 it('takes the folder of units from the user’s systemd', async () => {
   await program('systemctl', `echo XDG_CONFIG_HOME=${at('elsewhere')}`);
   await show('--yes');
