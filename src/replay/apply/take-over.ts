@@ -99,13 +99,14 @@ async function putBack(
   // Also after an interruption.
   const after = { ...context, signal: new AbortController().signal };
   const failed = new Set<string>();
-  const withoutData = new Set<string>();
+  /** By host: where its data is that could not be moved back. */
+  const withoutData = new Map<string, string>();
   for (const action of begun.toReversed()) {
     // Started without its data, etcd would make new data in their place, and serve clients from that.
     if (action.kind === 'stop-foreign' && withoutData.has(action.host)) continue;
     await undo(after, action, enabled.has(action.id)).catch(() => {
       failed.add(action.host);
-      if (action.kind === 'move-aside') withoutData.add(action.host);
+      if (action.kind === 'move-aside') withoutData.set(action.host, action.to);
     });
   }
   const hosts = [...new Set(begun.map(({ host }) => host))].filter((host) => !failed.has(host));
@@ -114,6 +115,7 @@ async function putBack(
     ...(failed.size > 0
       ? [t`The etcd on ${formatList([...failed])} could not be started again; its data is kept.`]
       : []),
+    ...[...withoutData].map(([host, folder]) => t`What was moved on ${host} is in ${folder}.`),
   ];
   return new WizardError(error.code, error.message, {
     host: error.host,
