@@ -1,5 +1,6 @@
 /** Starts a cluster on this machine and shows its progress. */
 import type { ReactNode } from 'react';
+import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import type { HealthSource } from '../../src/health/types.ts';
 import type { PromptQueue } from '../prompt-queue.ts';
@@ -20,7 +21,7 @@ export function EmbeddedStart(props: EmbeddedStartProps): ReactNode {
   const { services, prompts, stop, members, fault, onReady, onFailed } = props;
   return (
     <RunScreen
-      title={t`Three members on this machine`}
+      title={t`${formatCount(members, 'member')} on this machine`}
       prompts={prompts}
       stop={stop}
       start={async (emit, stopped) => {

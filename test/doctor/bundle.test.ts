@@ -111,7 +111,11 @@ describe('the bundle', () => {
   });
 
   it('says how often a line of a log occurs', () => {
-    const bundle = buildBundle({ ...explainText('Once.\nAgain.\nAgain.\n', { host: 'pi1' }), report: [], versions: [] });
+    const bundle = buildBundle({
+      ...explainText('Once.\nAgain.\nAgain.\n', { host: 'pi1' }),
+      report: [],
+      versions: [],
+    });
     expect(bundle.get('etcd-doctor/logs/pi1.log')).toBe('Once.\nAgain.  (2 times)\n');
   });
 

@@ -99,7 +99,7 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
     findings.push(
       note('ca-several', listHosts(certFile), {
         what: t`${formatFileName(certFile)} holds ${unrelated.length + 1} different CAs; ${formatCertificateName(ca)} is used.`,
-        why: key ? t`The key belongs to this one.` : t`It is the lowest in the chain.`,
+        why: key ? t`The key belongs to this one.` : t`It has signed none of the others.`,
         remedy: [],
       }),
     );

@@ -128,7 +128,7 @@ export function evaluateIssuers(
   const mount = cleanLine(first.mount);
   const { chain } = orderChain(ca, above, now);
   const remedy = [
-    t`Have that CA reissued without that, or sign with another issuer or mount. Its issuers:`,
+    t`Have that CA reissued, or sign with another issuer or mount. Its issuers:`,
     `vault list${formatNamespaceFlag(namespace)} ${mount}/issuers`,
   ];
   const findings = evaluateCa({ ca, chain, intermediate: false, due, certFile: '', hosts: [], now }).map((finding) =>

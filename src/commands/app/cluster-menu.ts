@@ -57,7 +57,7 @@ export const listCertificateEntries = ({ io, services, prompter }: MenuTools, na
     run: async () => {
       const client = await chooseClient({ services, prompter }, name, t`Whose files?`);
       if (client === undefined) return;
-      await saveWithPrompts(prompter, 'Folder', `./${name}-${client}`, (folder, replace) =>
+      await saveWithPrompts(prompter, t`Folder`, `./${name}-${client}`, (folder, replace) =>
         services.exportClient(name, client, folder, replace),
       );
     },
@@ -71,7 +71,9 @@ export const listCertificateEntries = ({ io, services, prompter }: MenuTools, na
     label: t`Remind me`,
     detail: t`a file for your calendar, with the day on which to renew`,
     run: () =>
-      saveWithPrompts(prompter, 'File', `./${name}.ics`, (file, replace) => services.saveReminder(name, file, replace)),
+      saveWithPrompts(prompter, t`File`, `./${name}.ics`, (file, replace) =>
+        services.saveReminder(name, file, replace),
+      ),
   },
   {
     label: t`Revoke`,
@@ -114,7 +116,7 @@ export const listProfileEntries = ({ io, services, prompter }: MenuTools, name: 
     detail: t`copy it to a file`,
     run: async () => {
       const { text } = await services.loadProfile(name);
-      await saveWithPrompts(prompter, 'File', `./${name}.yaml`, (file, replace) =>
+      await saveWithPrompts(prompter, t`File`, `./${name}.yaml`, (file, replace) =>
         services.saveText(file, text, replace),
       );
     },
@@ -138,7 +140,7 @@ function buildFormatsMenu({ io, services, prompter }: MenuTools, name: string, k
   };
   const save = async (format: string) => {
     const { content } = await services.renderHandoff(name, kind, format, false);
-    await saveWithPrompts(prompter, 'File', `./${name}-${kind}`, (file, replace) =>
+    await saveWithPrompts(prompter, t`File`, `./${name}-${kind}`, (file, replace) =>
       services.saveText(file, content, replace),
     );
   };
@@ -259,6 +261,6 @@ async function saveWithPrompts(
     saved = await write(typed || preset, true);
   }
   if ('existing' in saved) return;
-  prompter.print('Written:', ...saved.files.map((file) => `  ${file}`));
+  prompter.print(t`Written:`, ...saved.files.map((file) => `  ${file}`));
   if (saved.testCommand !== undefined) prompter.print(t`Try it:`, `  ${saved.testCommand}`);
 }

@@ -1,6 +1,7 @@
 /** What the app does to a saved cluster, by the functions of the commands. They are loaded on first use. */
 import { basename } from 'node:path';
 import type { Operation } from '../../../components/operations.ts';
+import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import type { Fix } from '../../operations/repair/operation.ts';
@@ -22,7 +23,7 @@ export async function operate(io: CommandIo, name: string, wanted: Operation, ru
       run,
     );
   }
-  if (operation.kind === 'restore') run.emit({ type: 'note', text: `Snapshot: ${basename(operation.file)}` });
+  if (operation.kind === 'restore') run.emit({ type: 'note', text: t`Snapshot: ${basename(operation.file)}` });
   const { startRequest } = await import('../../operations/shared/run.ts');
   return startRequest(io, await prepare(io, name, operation), {}, run);
 }

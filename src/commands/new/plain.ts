@@ -58,7 +58,7 @@ export async function runPlainWizard(
       };
     },
     checkCa: async (present) => {
-      prompter.print('  checking…');
+      prompter.print(`  ${t`checking…`}`);
       const { lines } = await services.probeAuthority(buildProfile(present), interaction, io.signal);
       return toTexts(renderCheck(lines, prompter.cells, Number.POSITIVE_INFINITY));
     },

@@ -96,7 +96,7 @@ export const detectTakenUrl: Rule = (evidence) => {
   const name = holder.name || t`a member that has not started yet`;
   const isSame = holder.name === '' || holder.name === typed.name;
   return {
-    text: t`The member list has ${holder.url} already: for ${name} (${holder.id ?? ''}).`,
+    text: t`The member list has ${holder.url} already: for ${holder.id === undefined ? name : `${name} (${holder.id})`}.`,
     lines: refused,
     words: isSame
       ? [

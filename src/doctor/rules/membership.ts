@@ -1,5 +1,6 @@
 /** Cluster membership: IDs, lists, tokens and data directories. Pure. */
 
+import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, formatMemberId, getQuorum, normalizeUrl } from '../../etcd/members.ts';
@@ -150,7 +151,11 @@ function detectMissingCluster({ members }: Evidence): Measured | [] {
   const joining = members.filter((member) => isNew(member) && isJoining(member));
   const others = members.filter((member) => !joining.includes(member));
   if (joining.length === 0 || others.some(({ notRunning }) => notRunning === undefined)) return [];
-  const rest = others.length === 0 ? '' : t`, and ${formatNames(others)} is not running`;
+  const stopped = formatList(others);
+  const rest =
+    others.length === 0
+      ? ''
+      : pluralize(others.length, t`, and ${stopped} is not running`, t`, and ${stopped} are not running`);
   const text = t`${formatNames(joining)}: --initial-cluster-state=existing and no data${rest}, so there is no cluster to join.`;
   return { id: 'no-existing-cluster', hosts: joining.map(({ name }) => name), text };
 }

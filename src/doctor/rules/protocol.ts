@@ -94,7 +94,7 @@ const ofPeerUrls = (
     members.flatMap((from) => {
       const { urls, isListed } = listDialled(from, to);
       const wrong = find(urls, to);
-      const source = isListed ? t`the member list` : `--initial-cluster of ${from.name}`;
+      const source = isListed ? t`the member list` : t`--initial-cluster of ${from.name}`;
       if (wrong === undefined) return [];
       return { hosts: [isListed ? to.name : from.name], text: text(source, wrong.url, to), values: { host: to.name } };
     }),
@@ -208,7 +208,7 @@ export const detectInvalidCipherSuites = ofMembers((member) => {
       : suites.length > 0 && !suites.some((name) => NEEDED.test(name))
         ? t`HTTP/2 also requires TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`
         : from > to
-          ? `--tls-min-version=${min} is above --tls-max-version=${max}`
+          ? t`--tls-min-version=${min} is above --tls-max-version=${max}`
           : [min, max].some((version) => version !== '' && !VERSIONS.includes(version))
             ? t`the version must be TLS1.2 or TLS1.3`
             : undefined;

@@ -202,7 +202,7 @@ const WORDS: readonly [flag: RegExp, value: RegExp, text: string][] = [
   [
     /(?:^|-)(?:client-cert-auth|auto-tls)$|^force-new-cluster$|^strict-reconfig-check$/,
     /^(?:1|t|T|true|TRUE|True|0|f|F|false|FALSE|False)$/,
-    'true or false',
+    t`true or false`,
   ],
   [
     /^(?:heartbeat-interval|election-timeout|snapshot-count|max-snapshots|max-wals)$/,
