@@ -34,7 +34,8 @@ export default defineConfig({
           maxWorkers: availableParallelism(),
           // Loading the modules anew for every file takes longer than the tests.
           isolate: false,
-          env: { NODE_ENV: 'production' },
+          // Ink draws otherwise in CI. The command turns that off before it loads Ink (src/terminal/prepare.ts).
+          env: { NODE_ENV: 'production', CI: 'false', CONTINUOUS_INTEGRATION: 'false' },
           testTimeout: 30_000,
           sequence: { groupOrder: 0 },
         },
