@@ -25,6 +25,11 @@ export async function toConnectionError(error: unknown, url: URL, caFile?: strin
   const { code = '', reason, message: text } = toDialError(error);
   const message = cleanLine(text.split('\n')[0] ?? '');
   if (code === 'ERR_TOO_LARGE') return createNotVaultError(url, t`It sends an answer without end.`);
+  if (code === 'ERR_NO_ANSWER')
+    return new VaultError('timeout', t`Vault at ${url.origin} accepts the connection, but does not answer.`, {
+      why: t`Vault is overloaded or waits for its storage, or a proxy before it cannot reach it.`,
+      next: [healthCommand(url)],
+    });
   if (code.startsWith('HPE_')) return createNotVaultError(url, t`It does not speak HTTP.`);
   const [kind, what, why, next] =
     explainRoute(reason, message, url) ??

@@ -52,9 +52,9 @@ export function sendRequest(
     });
     let began = false;
     let timer: NodeJS.Timeout | undefined;
-    const limit = (milliseconds: number) => {
+    const limit = (phase: keyof Timeouts) => {
       clearTimeout(timer);
-      timer = setTimeout(() => fail({ code: 'ETIMEDOUT' }), milliseconds);
+      timer = setTimeout(() => fail({ code: phase === 'connect' ? 'ETIMEDOUT' : 'ERR_NO_ANSWER' }), timeouts[phase]);
     };
     const fail = (error: unknown) => {
       clearTimeout(timer);
@@ -64,9 +64,9 @@ export function sendRequest(
       reject(closed && !began && outgoing.reusedSocket ? new StaleConnectionError('closed', { cause: error }) : error);
     };
     outgoing.once('socket', (socket) => {
-      if (!socket.connecting) return limit(timeouts.request);
-      limit(timeouts.connect);
-      socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', () => limit(timeouts.request));
+      if (!socket.connecting) return limit('request');
+      limit('connect');
+      socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', () => limit('request'));
     });
     outgoing.once('error', fail);
     outgoing.once('response', (incoming) => {

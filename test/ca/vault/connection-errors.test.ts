@@ -34,6 +34,7 @@ const OTHERS: readonly [code: string | undefined, message: string][] = [
   ['ECONNREFUSED', 'connect ECONNREFUSED 10.0.0.9:8200 - Local (0.0.0.0:0)'],
   ['ETIMEDOUT', 'connect ETIMEDOUT 10.0.0.9:8200'],
   ['EHOSTUNREACH', 'connect EHOSTUNREACH 10.0.0.9:8200'],
+  ['ERR_NO_ANSWER', ''],
   ['ERR_TOO_LARGE', 'too large'],
   ['HPE_INVALID_CONSTANT', 'Parse Error: Expected HTTP/'],
   ['ERR_SSL_WRONG_VERSION_NUMBER', 'error:0A00010B:SSL routines:ssl3_get_record:wrong version number\nmore'],
