@@ -152,4 +152,9 @@ export const getLineValues = (line: LogLine): Record<string, string> => ({
   ...(line.remote !== undefined && { remote: line.remote }),
   // A client's port is temporary: nothing listens there.
   ...(line.target !== undefined && line.side !== 'acceptor' && { target: line.target }),
+  remotePort: findDialledPort(line),
 });
+
+/** As logged, else etcd's usual one. */
+const findDialledPort = ({ target = '', side, port }: LogLine): string =>
+  (side === 'acceptor' ? undefined : /:(\d+)(?:\/|$)/.exec(target)?.[1]) ?? (port === 'client' ? '2379' : '2380');

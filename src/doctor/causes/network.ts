@@ -189,7 +189,7 @@ export const NETWORK = inFamily('network', [
       t`Open 2379 and 2380 for TCP between the members, and 2379 to the clients; check the firewall of both hosts and of the cloud.`,
     ],
     commands: [
-      'nc -vz -w 3 {remote} 2380',
+      'nc -vz -w 3 {remote} {remotePort}',
       'sudo firewall-cmd --list-ports',
       'sudo ufw status',
       'sudo nft list ruleset',

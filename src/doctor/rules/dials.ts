@@ -151,7 +151,7 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Measured[] {
   const unreachable: Measured = {
     id: 'peer-unreachable',
     text: t`${formatSide(from)} gets no answer from ${url} (${code})${how}.`,
-    values: { remote: parseUrl(url)?.host ?? to },
+    values: { remote: parseUrl(url)?.host ?? to, remotePort: parseUrl(url)?.port || '2380' },
   };
   // This computer is no member: what it cannot reach is not known to be cut off from the others, and no replay opens the route.
   return [isController(from) ? { ...unreachable, certainty: 'likely', isManual: true } : unreachable];

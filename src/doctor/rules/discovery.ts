@@ -1,6 +1,6 @@
 /** Discovery of the other members, by a service or by SRV records. Pure. */
 
-import { formatList } from '../../base/format.ts';
+import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
@@ -57,7 +57,7 @@ export const detectDiscoveryWait: Rule = ({ lines, printed = [] }) => {
   const size = found + missing;
   const url = findDiscoveryUrl(lines);
   return {
-    title: t`etcd waits for {missing} more members to register with the discovery service, and answers no client until then`,
+    title: t`etcd waits for ${formatCount(missing, 'member')} to register with the discovery service, and answers no client until then`,
     text: t`${found} of ${size} members have registered: the discovery URL was made for ${size}. etcd waits for ${missing} more.`,
     certainty: line.isOwn ? 'proved' : 'likely',
     hosts: line.host === undefined ? [] : [line.host],

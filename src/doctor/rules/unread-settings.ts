@@ -88,7 +88,7 @@ export const detectUnreadSettings: Rule = inText((evidence) => {
   return {
     title: t`etcd does not use the settings that the text shows, but its defaults`,
     text: [
-      t`${formatList(unread.map(({ flag, value }) => `${flag}=${value}`))} is set, and etcd says that it uses its default.`,
+      t`The settings have ${formatList(unread.map(({ flag, value }) => `${flag}=${value}`))}, and etcd says that it uses its defaults.`,
       ...effects.slice(0, 2).map(quoteLine),
     ],
     hosts: [member.name],
