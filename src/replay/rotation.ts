@@ -50,9 +50,17 @@ export async function verifyPhase(
   const others = samples.filter(({ tls }) => tls !== (isAccepted ? 'verified' : 'refused-by-them'));
   if (others.length === 0) return [t`${subject} is ${isAccepted ? t`accepted` : t`refused`} by every member.`];
   const names = others.map(({ endpoint }) => endpoint.name);
+  // A member that is down or has a bad certificate of its own has not accepted anything.
+  const verdict = isAccepted
+    ? t`not accepted`
+    : others.every(({ tls }) => tls === 'verified')
+      ? t`still accepted`
+      : undefined;
   throw new WizardError(
     'proof',
-    t`${subject} is ${isAccepted ? t`not accepted` : t`still accepted`} by ${formatList(names)}.`,
+    verdict === undefined
+      ? t`It could not be verified that the old CA is refused by ${formatList(names)}.`
+      : t`${subject} is ${verdict} by ${formatList(names)}.`,
     {
       step: 'proof',
       why: others.map(({ endpoint, error }) => `${endpoint.name}: ${error ?? t`it answered`}.`).join(' '),

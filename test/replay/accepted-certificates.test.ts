@@ -60,6 +60,15 @@ describe('a phase', () => {
     expect(formatOutcome(await verify(phase, trusts, await issue(1)))).toMatchSnapshot();
   });
 
+  it('does not say of a member without a handshake that it accepts the old CA', async () => {
+    const { certificatePem: cert, keyPem: key } = await cas[1].issue({ role: 'server', ipAddresses: ['127.0.0.1'] });
+    const probe = await issue(1);
+    const state = { read: async () => ({ rotation: { phase: 'removal' } }), clients: { probe: async () => probe } };
+    await expect(verifyPhase(await serve([{ cert, key }], state), new Map())).rejects.toThrow(
+      'It could not be verified that the old CA is refused by pi1.',
+    );
+  });
+
   it('cannot end a certificate that leads to the new CA', async () => {
     expect(await verify('removal', [false], await issue(0))).toEqual([
       'A client certificate of the old CA is still accepted: the new CA has signed the old one.',
