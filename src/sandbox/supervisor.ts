@@ -132,13 +132,13 @@ export class EmbeddedService implements ServiceControl {
       });
     }
     child.once('error', (error) => {
-      process.ended = `failed: ${error.message}`;
+      process.ended = t`failed: ${error.message}`;
     });
     child.once('close', (code, signal) => {
       file.end();
       process.ended ??= process.stopping
-        ? 'stopped'
-        : `failed: ${code === null ? t`killed by ${signal}` : `exit code ${code}`}`;
+        ? t`stopped`
+        : t`failed: ${code === null ? t`killed by ${signal}` : t`exit code ${code}`}`;
     });
     this.#processes.set(host, process);
     return process;

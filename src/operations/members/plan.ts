@@ -243,8 +243,9 @@ function checkRelease({ input, leaving, hosts, profileArg }: ClusterView, change
       what: `etcd ${faulty}: ${findFault(faulty)?.harm}`,
       why: t`At first all is well. The members fail at their next start, one after another, until the majority is gone.`,
       remedy: [
-        t`Upgrade to ${better} first:`,
-        ...(upgrade === undefined ? [] : [upgrade]),
+        ...(upgrade === undefined
+          ? [t`First bring every member to etcd ${better}, in the way that etcd came to these hosts.`]
+          : [t`Upgrade to ${better} first:`, upgrade]),
         t`Or change the members all the same, and upgrade before any of them restarts:`,
         `${change.command} --despite-faults`,
       ],

@@ -61,7 +61,7 @@ export const checkInitSystem: Check = ({ input, hosts }) => {
   const { runtime, topology } = input.profile;
   const others = hosts.filter(({ facts }) => facts.init === 'other');
   const unlike = hosts.filter((view) => !others.includes(view) && view.facts.init !== getInitSystem(view.layout.kind));
-  const formatSystem = ({ facts: { os } }: HostView) => os.name || os.id;
+  const formatSystem = ({ facts: { os } }: HostView) => os.name || os.id || 'Linux';
   return [
     others.length > 0 &&
       stop('init', others, {
