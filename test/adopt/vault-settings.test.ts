@@ -77,4 +77,20 @@ describe('the renewal by the hosts', () => {
     const damaged = { settings: 'host=vault.home\n', pairs: '', roleId: '' };
     expect(readVaultSettings([{ name: 'pi1', renewal: damaged }])).toBeUndefined();
   });
+
+  it.each<[string, (files: RenewalFiles) => Partial<RenewalFiles>]>([
+    ['Vault’s address', ({ settings }) => ({ settings: settings.replace(/^host=.*/m, '') })],
+    ['the path of the login', ({ settings }) => ({ settings: settings.replace(/^login=.*/m, '') })],
+    ['the lifetime', ({ settings }) => ({ settings: settings.replace(/^validity=.*/m, '') })],
+    ['the role id', () => ({ roleId: '' })],
+    ['the kind of key', ({ pairs }) => ({ pairs: pairs.replace(/^((?:[^|]*\|){3})[^|\n]*/, '$1') })],
+    ['the mount', ({ pairs }) => ({ pairs: pairs.replaceAll('|pki/', '|/') })],
+    ['the server’s role', ({ pairs }) => ({ pairs: pairs.replace(/^(server\|pki\/sign\/)[^|]*/m, '$1') })],
+    ['the peer’s role', ({ pairs }) => ({ pairs: pairs.replace(/^peer\|/m, 'other|') })],
+    ['the client’s role', ({ pairs }) => ({ pairs: pairs.replace(/^client\|/m, 'other|') })],
+  ])('is absent if the files lack %s', (_, damage) => {
+    const hosts = renderFiles({ ...BASE, auth: 'approle', roleId: 'role-{host}' }, ['pi1'], undefined);
+    const damaged = hosts.map(({ name, renewal }) => ({ name, renewal: { ...renewal, ...damage(renewal) } }));
+    expect(readVaultSettings(damaged)).toBeUndefined();
+  });
 });
