@@ -150,3 +150,31 @@ describe('the block in /etc/hosts', () => {
       ]);
   });
 });
+
+it('asks for records of the further names in the certificates, but not of addresses and wildcards', () => {
+  const profile = profileWith({ certificates: { extraSans: ['lb.home', '10.0.0.100', '*.home', 'etcd.home'] } });
+  expect(renderDns({ profile, profileArg: 'lab', format: 'bind' }).notes).toContain(
+    'Every member’s certificate is valid for lb.home, etcd.home, too: add a record for each member’s address.',
+  );
+});
+
+describe('a hosts file that was edited by hand', () => {
+  const [begin, end] = ['# BEGIN etcd-wizard lab', '# END etcd-wizard lab'];
+
+  it.each([
+    ['is empty', '', 'NEW\n'],
+    ['ends with a line break', 'a\n', 'a\nNEW\n'],
+    ['has one line above the block, and blanks behind the marks', `a\n${begin} \nold\n${end}\r\nb\n`, 'a\nNEW\nb\n'],
+    ['has two beginnings', `${begin}\n${begin}\n${end}\n`, undefined],
+    ['has two ends', `${begin}\n${end}\n${end}\n`, undefined],
+  ])('gets the block only at a clear place if it %s', (_, text, changed) => {
+    expect(replaceHostsBlock(text, 'lab', 'NEW\n')).toBe(changed);
+  });
+
+  it('has conflicts only outside the block, also on indented lines', () => {
+    const lines = [`${begin} `, '10.9.9.1 b.home', '10.9.9.2 b.home', `${end} `, '  10.9.9.3 b.home'];
+    expect(findHostsConflicts(lines.join('\n'), 'lab', hosts)).toEqual([
+      { line: 5, name: 'b.home', address: '10.9.9.3' },
+    ]);
+  });
+});

@@ -68,3 +68,15 @@ it('a task of Windows keeps paths with blanks whole', () => {
   expect(task).toContain('<Command>C:\\Program Files\\nodejs\\node.exe</Command>');
   expect(task).toContain('<Arguments>&#34;C:\\my tools\\cli.js&#34; --due</Arguments>');
 });
+
+it('writes the files of each system as in the text file', async () => {
+  const files = {
+    ...renderTimerUnits(JOB),
+    crontab: addToCrontab('', JOB),
+    'crontab without variables': addToCrontab('', { ...JOB, environment: {} }),
+    launchd: renderLaunchAgent(JOB, '/Users/ann/renew.log'),
+    task: renderTask(JOB),
+  };
+  const texts = Object.entries(files).map(([name, text]) => `=== ${name}\n${text}`);
+  await expect(texts.join('\n')).toMatchFileSnapshot('renewal-timer.txt');
+});

@@ -71,4 +71,12 @@ describe('renderAnsible', () => {
     expect(Object.keys(files).filter((path) => path.includes('renew'))).toEqual([]);
     expect(read('README.md')).toContain('etcd-wizard certs renew');
   });
+
+  it.each([
+    ['rsa-3072', { type: 'RSA', size: 3072, usage: ['digitalSignature', 'keyEncipherment'] }],
+    ['ecdsa-p384', { type: 'ECC', curve: 'secp384r1', usage: ['digitalSignature'] }],
+  ])('renews with keys of the kind %s', (keyAlgorithm, key) => {
+    const { read } = render({ certificates: { keyAlgorithm } });
+    expect(parse(read('group_vars/etcd_members.yml')).etcd_key).toEqual(key);
+  });
 });
