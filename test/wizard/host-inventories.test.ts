@@ -169,3 +169,9 @@ describe('what programs print', () => {
     expect(await read(text)).toMatchObject({ hosts: [], problem: expect.not.stringMatching(/hunter/) });
   });
 });
+
+it('reports a mistyped ansible_host instead of looking up the name of its host', async () => {
+  expect((await read('[etcd]\npi1 ansible_host=10.0.0.999')).problem).toBe(
+    'This is not an IPv4 address: four numbers from 0 to 255.',
+  );
+});

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
 import { FIELD_TITLES, type Field } from './titles.ts';
 import type { ListedHost } from './types.ts';
-import { findAddresses, isInterface, trimAddress } from './words.ts';
+import { findAddresses, isAddressLike, isInterface, trimAddress } from './words.ts';
 
 /** Values by title, see {@link normalizeTitle}. */
 export type HostRecord = Readonly<Record<string, string>>;
@@ -29,7 +29,9 @@ export function toListedHost(record: HostRecord): ListedHost {
   const own = pickAddress(ownText);
   const named = readField(record, 'name', (value) => isIP(trimAddress(value)) !== 0);
   const alias = readField(record, 'address', (value) => value.includes('.') && isDnsName(trimAddress(value)));
-  const address = own ?? trimAddress(login ?? named ?? alias ?? dnsNames[0] ?? title ?? '');
+  // It is returned for its error: the host's name may resolve to another address than the one that was meant.
+  const mistyped = readField(record, 'login', isAddressLike);
+  const address = own ?? trimAddress(login ?? named ?? mistyped ?? alias ?? dnsNames[0] ?? title ?? '');
   const ssh = {
     host: login === undefined || trimAddress(login) === address ? undefined : trimAddress(login),
     user: readField(record, 'user') ?? /^([^@\s]+)@/.exec(ownText)?.[1],
