@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { lookPastElection } from '../../src/health/election.ts';
 
 it('looks again while a leader is elected', async () => {
@@ -10,4 +10,15 @@ it('looks again while a leader is elected', async () => {
     ),
   ).toBe('elected');
   expect(seen).toEqual(['later']);
+});
+
+it('gives up after six looks in three seconds', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 }).setTimerTickMode('nextTimerAsync');
+  onTestFinished(() => void vi.useRealTimers());
+  const times: number[] = [];
+  await lookPastElection(
+    async () => times.push(Date.now()),
+    () => true,
+  );
+  expect(times).toEqual([0, 600, 1200, 1800, 2400, 3000]);
 });

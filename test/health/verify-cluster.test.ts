@@ -1,5 +1,6 @@
 /** What a verification says about a cluster in memory that is not as it should be. */
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { Message } from '../../src/health/protobuf.ts';
 import type { VerificationOptions } from '../../src/health/verification-run.ts';
 import { verifyCluster } from '../../src/health/verify-cluster.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
@@ -8,7 +9,7 @@ import type { TlsCredentials } from '../../src/pki/types.ts';
 import { MemoryEtcd } from '../commands/memory-etcd.ts';
 import { makeAuthority } from './cluster.ts';
 import { startFakeEtcd } from './fake-etcd.ts';
-import type { EtcdTls } from './servers.ts';
+import { type EtcdTls, plainServer } from './servers.ts';
 import { loopback } from './transports.ts';
 
 let server: EtcdTls;
@@ -187,4 +188,55 @@ it('reports a list of members and a removal that etcd refuses', async () => {
       "The proof’s keys could not be removed (etcd says: no leader); etcd drops them itself within 60 s.",
     ]
   `);
+});
+
+it('reaches a member through its host where there is no direct route, and says so', async () => {
+  const gone = await plainServer(() => {});
+  await gone.close();
+  const [first, ...others] = members;
+  const port = Number(new URL(first?.clientUrl ?? '').port);
+  const { routes, results } = await verify({
+    members: first ? [{ ...first, clientUrl: `https://127.0.0.1:${gone.port}` }, ...others] : [],
+    transports: new Map([['pi1', loopback('pi1', (asked) => (asked === gone.port ? port : asked))]]),
+  });
+  expect(routes).toEqual({ pi1: 'through test@pi1', pi2: 'directly', pi3: 'directly' });
+  expect(results[0]).toMatchObject({ from: 'controller', to: 'pi1', outcome: 'ok', detail: 'through test@pi1' });
+});
+
+it('dials peer ports with the certificate of each host, and has all results before it writes', async () => {
+  const slow = loopback('pi1');
+  const dial: Transport['dial'] = async (address, port, options) => {
+    await new Promise((resolve) => setTimeout(resolve, 20));
+    if (members.some(({ clientUrl }) => clientUrl.endsWith(`:${port}`))) return slow.dial(address, port, options);
+    throw new DialError('refused', 'refused');
+  };
+  const transports = new Map([['pi1', { ...slow, dial }]]);
+  const { results } = await verify({ transports, peerCredentials: () => credentials });
+  expect(
+    results
+      .slice(3, 7)
+      .map(({ from, to, what, outcome }) => `${from} ${to} ${what} ${outcome}`)
+      .sort(),
+  ).toEqual([...['pi1 pi2 handshake ok', 'pi1 pi2 peer failed'], ...['pi1 pi3 handshake ok', 'pi1 pi3 peer failed']]);
+});
+
+it('only reads a key below its own prefix if it may not write', async () => {
+  const { url, calls } = await startFakeEtcd({}, server);
+  await verify({ members: [{ name: 'a', clientUrl: url, peerUrl: '' }], readOnly: true });
+  expect(new Message(calls.at(-1)?.request ?? Buffer.alloc(0)).text(1)).toMatch(/^etcd-wizard\/proof\/[\da-f]{24}$/);
+});
+
+it('reports a write that etcd refuses', async () => {
+  const { url } = await startFakeEtcd({ put: 'too many requests' }, server);
+  const { problems } = await verify({ members: [{ name: 'a', clientUrl: url, peerUrl: '' }] });
+  expect(problems).toContain('controller writes through a: etcd says: too many requests.');
+});
+
+it('reports an interruption while it writes, and leaves nothing', async () => {
+  const stop = new AbortController();
+  const emit: VerificationOptions['emit'] = (event) => {
+    if (event.type === 'proof' && event.what === 'write') stop.abort();
+  };
+  await expect(verify({ emit, signal: stop.signal })).rejects.toMatchObject({ code: 'interrupted' });
+  expect(etcd.keys.size).toBe(0);
 });

@@ -1,9 +1,19 @@
 /** Members that answer in memory: what is read from them, whom the program asks, and how it waits for them. */
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { askWithQuorum, type ClusterTarget, observeCluster, waitForQuorum } from '../../src/health/wait.ts';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { evaluateHealth } from '../../src/health/evaluate.ts';
+import {
+  askWithQuorum,
+  type ClusterTarget,
+  listWaitReasons,
+  observeCluster,
+  waitForQuorum,
+  withLinks,
+} from '../../src/health/wait.ts';
 import { createHealthSource } from '../../src/health/watch.ts';
+import { DialError } from '../../src/hosts/transport.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import { type ChangingMember, serveChanging } from './changing-members.ts';
+import { down, now, up } from './samples.ts';
 
 describe('observeCluster', () => {
   const storage = (...versions: (string | undefined)[]) => versions.map((storageVersion) => ({ storageVersion }));
@@ -117,4 +127,41 @@ it('the live view names endpoints as the cluster does, and asks again for names 
   const before = calls.filter((call) => call.endsWith('MemberList')).length;
   expect(await names()).toEqual(['m1', 'm2']);
   expect(calls.filter((call) => call.endsWith('MemberList'))).toHaveLength(before);
+});
+
+it.each([
+  ['timeout', 30, 63],
+  ['unreachable', 30, 63],
+  ['refused', 100, 203],
+] as const)(
+  'gives up on a host whose dial ends in "%s" after %i s, with two dials a second',
+  async (reason, seconds, dials) => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }).setTimerTickMode('nextTimerAsync');
+    onTestFinished(() => void vi.useRealTimers());
+    const dial = vi.fn(() => Promise.reject(new DialError(reason, reason)));
+    const members = [{ name: 'm1', clientUrl: 'http://m1:2379' }];
+    const target = { members, credentials: { caPem: '' }, dialers: new Map([['m1', dial]]), fromHosts: true };
+    const options = { signal: new AbortController().signal, timeoutMs: 100_000, emit: () => {} };
+    const quorum =
+      reason === 'refused' ? '0 of 1 up, quorum lost: 1 needed' : 'nothing known of 1 member: no look succeeded';
+    await expect(waitForQuorum(target, options)).rejects.toThrow(
+      `The cluster did not come together within ${seconds} s: ${quorum}.`,
+    );
+    expect(dial).toHaveBeenCalledTimes(dials + 1);
+  },
+);
+
+it('closes the links after the work', async () => {
+  const { target, calls } = await serveChanging([{}]);
+  const [link] = await withLinks(target, async (links) => links);
+  expect(await link?.sample()).toMatchObject({ failure: 'closed' });
+  expect(calls).toEqual([]);
+});
+
+it('names the other members that have not joined as the reason of one that cannot read', () => {
+  const samples = [up('m1', { quorumRead: false }), down('m2')];
+  expect(listWaitReasons(evaluateHealth(samples, { now }))[0]).toEqual({
+    host: 'm1',
+    reason: 'waiting for the quorum: m2 has not joined yet',
+  });
 });
