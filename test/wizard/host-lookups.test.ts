@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readAnyList } from '../../src/wizard/host-lookups.ts';
+import { lookUpHosts, needsLookup, readAnyList } from '../../src/wizard/host-lookups.ts';
 
 const readFakeFile = async (path: string) => ({ problem: `read ${path}` });
 
@@ -16,3 +16,25 @@ it.each(['hosts', 'pi1.home', 'pi@a.txt', 'pi1 a.txt', 'pi1=a.txt', 'a.txt.home'
     expect(await readAnyList(text, readFakeFile)).toEqual(await readAnyList(text, undefined));
   },
 );
+
+it('looks up the names of a file in their order, and none after the first unknown one', async () => {
+  const asked: string[] = [];
+  const { resolved } = await lookUpHosts('./hosts', [], {
+    readHostFile: async () => ({ text: 'a.home\nb.home\nc.home\n' }),
+    resolveNames: async ([name = '']) => {
+      asked.push(name);
+      return { [name]: name === 'b.home' ? [] : ['10.0.0.1'] };
+    },
+  });
+  expect(asked).toEqual(['a.home', 'b.home']);
+  expect(resolved).toEqual({ 'a.home': ['10.0.0.1'], 'b.home': [] });
+});
+
+it.each([
+  ['./hosts', true],
+  ['hosts:\n  - 10.0.0.1', true],
+  ['pi1.home', true],
+  ['pi1=10.0.0.1', false],
+])('needs a lookup for %j: %s', (text, isNeeded) => {
+  expect(needsLookup(text, [])).toBe(isNeeded);
+});
