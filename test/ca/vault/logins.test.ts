@@ -1,0 +1,233 @@
+/** Runs in which several hosts log in, or one logs in several times. */
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { listIdentities } from '../../../src/ca/vault/identity.ts';
+import { Logins } from '../../../src/ca/vault/logins.ts';
+import { getVaultSettings } from '../../../src/ca/vault/prepare/parts.ts';
+import { inspectCertificate } from '../../../src/pki/certificate.ts';
+import { createFolder } from '../../create-folder.ts';
+import { caExtensions, DAY, leafSpec, makeCertificate, NOW } from '../../pki/certificates.ts';
+import { CA, type Replies, type Reply, ROLE, signBy } from './canned-vault.ts';
+import { RecordingVault } from './recording-vault.ts';
+import { type OpenOptions, openSource, profileFor } from './under-test.ts';
+
+const vault = new RecordingVault();
+const home = createFolder();
+type Settings = Parameters<typeof profileFor>[1];
+const USERPASS = { auth: 'userpass', username: 'etcd-{host}' } as const;
+const SECRET = 'Quitte-7-Kiesel';
+const [LOGIN1, LOGIN2] = ['auth/userpass/login/etcd-pi1', 'auth/userpass/login/etcd-pi2'];
+const token = (client_token: string): Reply => ({ more: { auth: { client_token } } });
+const WRONG: Reply = { errors: ['invalid username or password'] };
+const SECOND: Replies = { [LOGIN2]: token('s.of-pi2'), 'pki/roles/pi2': { data: ROLE }, 'pki/sign/pi2': signBy() };
+const PI1 = leafSpec({ validityDays: 30 });
+const PI2 = leafSpec({ id: 'pi2/server', host: 'pi2', commonName: 'pi2', dnsNames: ['pi2.home'], validityDays: 30 });
+const listSeen = (part: string) => vault.seen.filter((request) => request.includes(part)).sort();
+
+function identify(settings: Settings, subjects: string[], byVariable: Record<string, string> = {}) {
+  return listIdentities(getVaultSettings(profileFor(vault, settings)), subjects, byVariable);
+}
+
+it.each<[string, Settings, Record<string, string>, string[]]>([
+  ['one token', { auth: 'token' }, {}, ['The token: a,b,c']],
+  [
+    'a token of its own for one host',
+    { auth: 'token' },
+    { ETCD_WIZARD_VAULT_B_TOKEN: 'x', ETCD_WIZARD_VAULT_TOKEN: 'y' },
+    ['The token: a,c', 'The token of b: b'],
+  ],
+  [
+    'one user with two passwords',
+    { auth: 'userpass', username: 'etcd' },
+    { ETCD_WIZARD_VAULT_A_PASSWORD: 'x' },
+    ['etcd (userpass): a', 'etcd (userpass): b,c'],
+  ],
+  [
+    'one name in a mount for each host',
+    { auth: 'userpass', username: 'etcd', authMount: '{host}' },
+    {},
+    ['etcd (userpass): a', 'etcd (userpass): b', 'etcd (userpass): c'],
+  ],
+])('hosts share a login only if all of it is the same: %s', (_, settings, byVariable, expected) => {
+  expect(identify(settings, ['a', 'b', 'c'], byVariable).map(({ label, subjects }) => `${label}: ${subjects}`)).toEqual(
+    expected,
+  );
+});
+
+describe('Logins', () => {
+  function create(answer: () => Promise<string | undefined> = async () => SECRET, settings: Settings = USERPASS) {
+    const asked: string[] = [];
+    const secret = ({ id, retry }: { id: string; retry: boolean }) => {
+      asked.push(`${id}${retry ? 'again' : ''}`.trim());
+      return answer();
+    };
+    const logins = new Logins(vault.connect(), {
+      ...{ profile: 'homelab', origin: 'VAULT', given: undefined, environment: { HOME: home } },
+      interaction: { secret },
+    });
+    const [first, second = first] = identify(settings, ['pi1', 'pi2']);
+    if (first === undefined || second === undefined) throw new Error('No identity');
+    return { logins, asked, first, second };
+  }
+  const ID = 'vault:homelab:VAULT:userpass userpass etcd-pi1';
+
+  it('gives up after three refusals, and starts anew when asked again', async () => {
+    vault.reset({ [LOGIN1]: [WRONG, WRONG, WRONG, token('s.of-pi1')] });
+    const { logins, asked, first } = create();
+    await expect(logins.open(first)).rejects.toMatchObject({
+      message: 'Vault did not accept etcd-pi1 (userpass): wrong user name or password.',
+      why: 'Vault reports: invalid username or password.',
+      next: [
+        'Check that the user exists, or set a new password:',
+        'vault write auth/userpass/users/etcd-pi1 password=-',
+      ],
+    });
+    expect(await logins.getSecret(first)).toBe(SECRET);
+    expect(asked).toEqual([ID, `${ID} again`, `${ID} again`, ID]);
+  });
+
+  it('shows no second prompt after an unanswered one', async () => {
+    const { logins, asked, first, second } = create(async () => undefined);
+    const results = await Promise.allSettled([logins.open(first), logins.open(second)]);
+    const reason = { code: 'no-terminal', message: 'Password for Vault is needed, and there is no terminal.' };
+    expect(results).toMatchObject([{ reason }, { reason }]);
+    expect(asked).toEqual([ID]);
+  });
+
+  it('names the login when Vault fails, and does not prompt again', async () => {
+    vault.reset({ [LOGIN1]: { status: 500, errors: ['disk full'] } });
+    const { logins, asked, first } = create();
+    await expect(logins.open(first)).rejects.toThrow('Vault failed to log in etcd-pi1 (userpass).');
+    expect(asked).toEqual([ID]);
+  });
+
+  it('revokes its tokens before it has closed, and logs in no more', async () => {
+    const { logins, first } = create();
+    await logins.open(first);
+    await logins.close();
+    expect(vault.seen).toEqual([`POST ${LOGIN1}: 200`, 'POST auth/token/revoke-self by s.of-pi1: 204']);
+    await expect(logins.open(first)).rejects.toMatchObject({ code: 'interrupted' });
+  });
+
+  it('checks a token of the user, and does not revoke it', async () => {
+    const { logins, asked, first } = create(async () => 's.of-pi1', { auth: 'token' });
+    expect((await logins.open(first)).label).toBe('The token');
+    await logins.close();
+    expect([asked, vault.seen]).toEqual([
+      ['vault:homelab:VAULT:token'],
+      ['GET auth/token/lookup-self by s.of-pi1: 200'],
+    ]);
+  });
+});
+
+describe('a source for two hosts', () => {
+  async function open(replies: Replies = {}, settings: Settings = {}, options: OpenOptions = {}) {
+    vault.reset({ ...SECOND, ...replies });
+    const profile = profileFor(vault, { ...USERPASS, ...settings });
+    const opened = await openSource(profile, { secrets: { ' for ': SECRET }, now: () => NOW, ...options });
+    onTestFinished(opened.close);
+    const inspect = async (due = [PI1, PI2]) => {
+      const facts = await opened.source.inspect(due);
+      return { ...facts, found: facts.findings.slice(1).map(({ id, hosts }) => `${id} ${hosts}`.trim()) };
+    };
+    return { ...opened, inspect, issue: async (due = [PI1, PI2]) => (await opened.source.open()).issue(due) };
+  }
+
+  it('reads and signs each role with the login of its host', async () => {
+    const { inspect, issue, targets } = await open();
+    expect((await inspect()).findings).toMatchObject([
+      { id: 'vault-plain-http', what: `The connection to Vault at ${vault.address} has no TLS.` },
+    ]);
+    await issue();
+    expect(targets).toEqual([{ address: vault.address, what: 'the passwords of etcd-pi1 and etcd-pi2' }]);
+    expect(listSeen('pki/')).toEqual([
+      'GET pki/issuer/default/json: 200',
+      ...['GET pki/roles/pi1 by s.of-pi1: 200', 'GET pki/roles/pi2 by s.of-pi2: 200'],
+      ...['POST pki/sign/pi1 by s.of-pi1: 200', 'POST pki/sign/pi2 by s.of-pi2: 200'],
+    ]);
+  });
+
+  it('signs for both with a shared login', async () => {
+    const { issue, asked } = await open({}, { username: 'etcd-pi1' });
+    await issue();
+    expect([asked.length, listSeen('/sign/')]).toEqual([
+      1,
+      ['pi1', 'pi2'].map((role) => `POST pki/sign/${role} by s.of-pi1: 200`),
+    ]);
+  });
+
+  const STANDBY = { 'sys/health': { status: 429 } };
+  it.each<[string, Replies, string[], boolean]>([
+    ['one login fails', { [LOGIN2]: WRONG, ...STANDBY }, ['vault-login pi2', 'vault-standby'], true],
+    ['both fail', { [LOGIN1]: WRONG, [LOGIN2]: WRONG, ...STANDBY }, ['vault-login pi1', 'vault-login pi2'], false],
+    ['one role is missing', { 'pki/roles/pi1': { status: 404, errors: [] } }, ['vault-unknown-role pi1'], true],
+  ])('reports only the hosts concerned if %s', async (_, replies, expected, hasCa) => {
+    const { found, anchors } = await (await open(replies)).inspect();
+    expect([found, anchors]).toEqual([expected, hasCa ? { client: CA.pem } : {}]);
+  });
+
+  it('reports once what has one reason and one remedy', async () => {
+    const gone = { status: 404, errors: [] };
+    const { findings } = await (await open({ 'pki/roles/pi1': gone, 'pki/roles/pi2': gone })).inspect();
+    expect(findings.slice(1)).toMatchObject([
+      { hosts: ['pi1', 'pi2'], what: 'The mount pki has no role pi1. The mount pki has no role pi2.' },
+    ]);
+  });
+
+  const other = makeCertificate({ name: 'Other CA', extensions: caExtensions(), notAfter: NOW + 3650 * DAY });
+  const issuers = (second: string): Replies => ({
+    'pi1/issuer/default/json': { data: { certificate: CA.pem } },
+    'pi2/issuer/default/json': { data: { certificate: second } },
+    ...{ 'pi1/roles/pi1': { data: ROLE }, 'pi2/roles/pi2': { data: ROLE } },
+  });
+
+  it('accepts mounts with the same CA, and names those that it needs', async () => {
+    const { inspect } = await open(issuers(CA.pem), { mount: '{host}' });
+    expect(await inspect([])).toMatchObject({ name: `Vault at ${vault.address}, mounts pi1 and pi2`, found: [] });
+    expect(await inspect([PI2])).toMatchObject({ name: `Vault at ${vault.address}, mount pi2`, found: [] });
+  });
+
+  it.each([[[]], [[PI1, PI2]]])('refuses mounts with different CAs at each inspection (%#)', async (due) => {
+    const { inspect } = await open(issuers((await other).pem), { mount: '{host}' });
+    await inspect(due);
+    expect((await inspect(due)).findings.slice(1)).toMatchObject([
+      { what: 'The roles sign with different CAs: "Home CA" (mount pi1) and "Other CA" (mount pi2).' },
+    ]);
+  });
+
+  it('checks certificates against the inspected CA, unless members trust another one', async () => {
+    const ca = await other;
+    const { inspect, issue, state } = await open({
+      'pki/roles/pi1': { data: { ...ROLE, issuer_ref: 'own' } },
+      'pki/issuer/own/json': { data: { certificate: ca.pem } },
+      'pki/sign/pi2': signBy({ ca }),
+    });
+    await inspect([PI1]);
+    expect(inspectCertificate((await issue([PI2]))[0]?.certificatePem ?? '').issuer).toBe('CN=Other CA');
+    await state.saveCa('client', { certificatePem: CA.pem });
+    await expect(issue([PI2])).rejects.toMatchObject({ kind: 'wrong-certificate', host: 'pi2' });
+  });
+
+  it.each([
+    [false, 2],
+    [true, 0],
+  ])('with generate_lease=%s in one role revokes %d tokens', async (generate_lease, count) => {
+    const { inspect, source } = await open({ 'pki/roles/pi2': { data: { ...ROLE, generate_lease } } });
+    await inspect();
+    await source.close();
+    expect(listSeen('revoke-self')).toHaveLength(count);
+  });
+
+  it('revokes its tokens after an interruption too', async () => {
+    const stop = new AbortController();
+    const { inspect, source } = await open({}, {}, { signal: stop.signal });
+    await inspect();
+    stop.abort();
+    await source.close();
+    expect(listSeen('revoke-self')).toHaveLength(2);
+  });
+
+  it('logs in nowhere if the address is declined', async () => {
+    await expect((await open({}, {}, { mayBeSent: false })).inspect()).rejects.toMatchObject({ kind: 'not-confirmed' });
+    expect(vault.seen).toEqual(['GET sys/health: 200']);
+  });
+});
