@@ -59,7 +59,8 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
     view.foreign.some((process) => canStop(view, process) && getServiceName(process) === layout.serviceName);
   const enable = !renews && layout.serviceName !== undefined && (view.service?.enabled !== true || disabled);
   const files = [...certificates.files, ...texts];
-  const isNew = files.length > 0 && files.every(({ path }) => facts.files[path] === undefined);
+  const isBare = !view.isOurs || view.former !== undefined;
+  const isNew = isBare && files.length > 0 && files.every(({ path }) => facts.files[path] === undefined);
   const reasons = [
     ...certificates.reasons,
     ...texts.map(
