@@ -1,8 +1,8 @@
 /** What stands against a plan on single hosts: another etcd, packages, time services and CAs. */
-import { it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
 import { newWorld, on, packageDefault, rootFile, type World } from './fixtures.ts';
-import { type Case, check, checkTexts, DATA } from './preflight-cases.ts';
+import { type Case, check, checkTexts, DATA, findingsOf } from './preflight-cases.ts';
 
 const everyHost = (change: (facts: HostFacts) => unknown) => (world: World) => world.input.facts.forEach(change);
 const foreign = (changes: Parameters<typeof packageDefault>[0]) =>
@@ -109,3 +109,9 @@ const CASES: Case[] = [
 it.each(CASES)('preflight checks report for %s: [%s]', (...each) => check(newWorld, each));
 it('preflight checks of single hosts have the texts of the file', () =>
   checkTexts(newWorld, CASES, 'preflight-hosts.txt'));
+
+it('the host to adopt is one with the etcd in use, not one with the package’s empty member', () => {
+  const world = foreign({})(newWorld());
+  on('pi2', { etcdProcesses: [packageDefault({ keyCount: 5 })] })(world);
+  expect(findingsOf(world)[0]?.remedy[1]).toBe('etcd-wizard adopt pi@10.0.21.1');
+});

@@ -29,19 +29,21 @@ const findOtherCluster = ({ input: { profile } }: ClusterView, view: HostView, p
     ? view.configuredCluster
     : undefined;
 
+/** A service that may be in use. */
+const needsConsent = (process: EtcdProcess): boolean =>
+  getServiceName(process) !== undefined && !isPackageDefault(process);
+
 /** Hosts that need --take-over, including those that have it already. */
 const listTakeOverHosts = (hosts: readonly HostView[]) =>
-  hosts
-    .filter(
-      (view) =>
-        view.takeOver || view.foreign.some((each) => getServiceName(each) !== undefined && !isPackageDefault(each)),
-    )
-    .map(({ name }) => name);
+  hosts.filter((view) => view.takeOver || view.foreign.some(needsConsent)).map(({ name }) => name);
 
 const formatLogin = ({ host, facts }: HostView): string => `${facts.user}@${host.ssh.host ?? host.address}`;
 
 export const checkForeignEtcd: Check = (cluster) => {
   const { hosts } = cluster;
+  const adoptable = hosts.find((view) =>
+    view.foreign.some((each) => needsConsent(each) && findOtherCluster(cluster, view, each) === undefined),
+  );
   return hosts.flatMap((view) =>
     view.foreign.flatMap((process) => {
       const { name } = view;
@@ -78,7 +80,7 @@ export const checkForeignEtcd: Check = (cluster) => {
         remedy: [
           t`If it belongs to a cluster that you use, read that one into a profile of its own; it goes on with all data:`,
           // One member is enough; the same command in all findings is shown once.
-          `etcd-wizard adopt ${quote(formatLogin(hosts.find(({ foreign }) => foreign.length > 0) ?? view))}`,
+          `etcd-wizard adopt ${quote(formatLogin(adoptable ?? view))}`,
           t`If it is no longer needed, agree to stopping it; its data is kept:`,
           formatTakeOver(cluster, listTakeOverHosts(hosts)),
         ],
