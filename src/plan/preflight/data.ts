@@ -160,7 +160,8 @@ export const checkLogs: Check = (cluster) => {
         why: t`Other members have data and none of them answers; this machine did not make the cluster. A member that lost its data must not be started empty.`,
         remedy: [
           t`Go on from the machine that made the cluster, or start the other members first:`,
-          ...unsure
+          ...hosts
+            .filter(({ hasStarted }) => hasStarted)
             .slice(0, 1)
             .flatMap(({ facts, layout }) =>
               toRootCommands(facts, [getServiceCommands(facts.init).start(layout.serviceName ?? 'etcd', 'start')]),
