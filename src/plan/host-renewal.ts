@@ -44,7 +44,7 @@ export function planHostRenewal({ input }: ClusterView, view: HostView): Action[
     why: isRefused
       ? t`Vault refused the login that is there.`
       : t`The profile asks for it (ca.vault.renewOnHosts). The login may sign for this host alone; only root can read it there.`,
-    commands: [`# ${formatList(stale.map(({ path }) => path))}`, ...wanted.start],
+    commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
     files: wanted.files,
     start: wanted.start,
     round: 2,
