@@ -33,3 +33,8 @@ it('isSamePlan notices another warning and ignores another note', () => {
   expect(isSamePlan(plan, { ...plan, findings: [...plan.findings, { ...finding, severity: 'warn' }] })).toBe(false);
   expect(isSamePlan(plan, { ...plan, findings: [...plan.findings, { ...finding, severity: 'note' }] })).toBe(true);
 });
+
+it('isSamePlan ignores another order of the hosts', () => {
+  const plan = look(0.3);
+  expect(isSamePlan(plan, { ...plan, actions: plan.actions.toReversed() })).toBe(true);
+});

@@ -69,3 +69,12 @@ describe('the expiry table', () => {
     expect(tableOf(world).find(({ host, certificate }) => host === 'pi1' && certificate === 'peer')?.state).toBe(state);
   });
 });
+
+it('a certificate whose content is unknown is unreadable, and an issuer without a common name is shown whole', () => {
+  const world = healthyWorld();
+  const { files } = factsOf(world, 'pi1');
+  delete files['/etc/etcd/ssl/server.pem']?.content;
+  const peer = files['/etc/etcd/ssl/peer.pem'];
+  if (peer) peer.content = JSON.stringify({ ...inspect(peer.content ?? ''), issuer: 'O=Home' });
+  expect(tableOf(world).slice(0, 2)).toMatchObject([{ state: 'unreadable' }, { issuer: 'O=Home' }]);
+});

@@ -1,0 +1,221 @@
+/** What users are told when this machine, the hosts and the profile disagree about the CA, and while it changes. */
+import { expect, it } from 'vitest';
+import type { Anchor, CertificateInfo } from '../../src/pki/types.ts';
+import type { Rotation } from '../../src/plan/controller-state.ts';
+import { stop, warn } from '../../src/plan/finding.ts';
+import { needsAuthority, planCluster } from '../../src/plan/plan.ts';
+import { findCaReplacement } from '../../src/plan/preflight/authority.ts';
+import { describeCa } from '../../src/plan/rotation.ts';
+import { describeDone, describeRotation } from '../../src/plan/rotation-phases.ts';
+import { profileOf } from '../etcd/fixtures.ts';
+import { DAY, externalCa, fakeCa, healthyWorld, inspect, NOW, newWorld } from './fixtures.ts';
+import {
+  allowing,
+  build,
+  type Change,
+  checkScenes,
+  created,
+  edited,
+  file,
+  fresh,
+  given,
+  gone,
+  recorded,
+  running,
+  type Scenes,
+  showFindings,
+  showSteps,
+} from './scenes.ts';
+
+const SSL = '/etc/etcd/ssl';
+const PRINT = `SHA256:${'A'.repeat(43)}`;
+const EXISTING = { source: 'existing', dedicated: true, existing: { certFile: '/ca.pem', keyFile: '/key.pem' } };
+const BELOW = { source: 'existing', existing: { ...EXISTING.existing, intermediate: true } };
+const vault = { address: 'https://vault.home:8200', mount: 'pki', roles: { server: 's', peer: 'p', client: 'c' } };
+const VAULT = { source: 'vault', dedicated: true, vault };
+
+const signing = (more: Parameters<typeof externalCa>[0] = {}) =>
+  given({ authority: externalCa({ signs: 'now', ...more }) });
+const external = (ca: object): Scenes[string] => [fresh({ ca: { ...ca, peers: 'same' } }), signing(), created];
+const other = signing({ anchors: { client: fakeCa('client', 'corp', '2') } });
+const altered =
+  (anchor: Anchor, more: Partial<CertificateInfo>): Change =>
+  ({ input: { state } }) => {
+    const known = state.ca[anchor];
+    if (known) known.certificatePem = JSON.stringify({ ...inspect(known.certificatePem), ...more });
+  };
+const stranger = (host: string, anchor: Anchor = 'client') =>
+  file(host, `${SSL}/${anchor === 'peer' ? 'peer-' : ''}ca.pem`, fakeCa(anchor, 'homelab', 'other'));
+const without =
+  (anchor: Anchor): Change =>
+  ({ input }) =>
+    delete input.state.ca[anchor];
+
+function rotating(phase: Rotation['phase'], more: Partial<Rotation> = {}, begins = false): Change {
+  const pair = (anchor: Anchor) => ({
+    from: { certificatePem: fakeCa(anchor), keyFile: 'old' },
+    to: { certificatePem: fakeCa(anchor, 'homelab', 'new'), keyFile: 'new' },
+  });
+  const cas = { client: pair('client'), peer: pair('peer') };
+  const rotation = { phase, since: NOW - DAY, cas, signer: profileOf().ca, ...more };
+  const ca = { client: describeCa(rotation, 'client'), peer: describeCa(rotation, 'peer') };
+  return recorded({ rotation, ca, ...(begins && { beginsPhase: true }) });
+}
+
+it('a plan says which CA is not the expected one, and how to go on', () =>
+  checkScenes(
+    {
+      'this machine has no CA': [healthyWorld, recorded({ ca: {} })],
+      'it lacks the CA for peers': [healthyWorld, without('peer')],
+      'it has none, and one host has that for clients': [newWorld, stranger('pi2')],
+      'the CA for peers is damaged here': [
+        healthyWorld,
+        ({ input }) => Object.assign(input.state.ca.peer ?? {}, { certificatePem: 'x' }),
+      ],
+      'one CA has expired': [healthyWorld, altered('peer', { notAfter: NOW - 1 })],
+      'both have expired': [healthyWorld, given({ now: NOW + 4000 * DAY })],
+      'an external CA has expired, which its own examination reports': [
+        ...external(EXISTING),
+        altered('client', { notAfter: NOW - 1 }),
+      ],
+      'a self-signed CA, and the profile has one below another': [
+        healthyWorld,
+        altered('client', { selfSigned: true }),
+        edited({ ca: BELOW }),
+      ],
+      'a CA below another, and the profile has a self-signed one': [
+        healthyWorld,
+        altered('client', { selfSigned: false }),
+      ],
+      'an adopted CA below another': [healthyWorld, altered('client', { selfSigned: false, commonName: 'Home CA' })],
+      'its own two CAs, and the profile has Vault': [healthyWorld, edited({ ca: { ...VAULT, peers: 'same' } })],
+      'the profile names a CA for a new cluster': [fresh({ ca: { fingerprint: PRINT } })],
+      'it names another than this machine has': [healthyWorld, edited({ ca: { fingerprint: PRINT } })],
+      'it names another than Vault has': [fresh({ ca: { ...VAULT, fingerprint: PRINT } }), signing()],
+      'Vault signs with another CA now': [...external(VAULT), other],
+      'the file has another CA now': [...external(EXISTING), other],
+      'one host trusts another CA': [healthyWorld, stranger('pi2')],
+      'two hosts trust another CA for peers': [healthyWorld, stranger('pi1', 'peer'), stranger('pi2', 'peer')],
+      'the hosts trust another CA than Vault has': [...external(VAULT), recorded({ ca: {} }), other],
+      'a damaged CA file may be replaced': [healthyWorld, stranger('pi2'), allowing({ replacesCaFiles: true })],
+      'not where most hosts have another': [
+        healthyWorld,
+        stranger('pi1'),
+        stranger('pi2'),
+        allowing({ replacesCaFiles: true }),
+      ],
+      'a host that joins has another cluster of the same name': [
+        healthyWorld,
+        stranger('pi3'),
+        gone('pi3', '/etc/etcd/etcd.conf'),
+        ({ input }) => Object.assign(input.facts[2] ?? {}, { etcdProcesses: [], dataDirs: {} }),
+        ({ input }) => input.observed?.members.pop(),
+        allowing({ joining: 'pi3' }),
+      ],
+      'a shared mount of Vault that limits the life of certificates': [
+        fresh({ ca: { ...VAULT, dedicated: false } }),
+        signing({ cappedDays: { 'pi1/server': 6, 'pi1/peer': 30 } }),
+      ],
+      'a CA that ends early': [
+        fresh({ ca: EXISTING }),
+        signing({
+          cappedDays: { 'pi1/server': 6 },
+          findings: [warn('ca-ends-early', [], { what: 'The CA ends in 6 days.', why: 'It is old.' })],
+        }),
+      ],
+      'certificates of 42 days': [fresh({ certificates: { validityDays: 42 } })],
+      'such certificates in a running cluster': [running({ certificates: { validityDays: 42 } })],
+      'the CA above lies where that of the members goes': [
+        fresh({ ca: { ...BELOW, existing: { ...BELOW.existing, host: 'pi2', certFile: `${SSL}/ca.pem` } } }),
+      ],
+    },
+    'preflight-authority.txt',
+  ));
+
+it('a plan says in which phase a change of the CA is, and what clients need', () =>
+  checkScenes(
+    {
+      'phase 1 begins': [healthyWorld, rotating('trust', {}, true)],
+      'phase 1 was interrupted': [healthyWorld, rotating('trust')],
+      'phase 1 is verified': [healthyWorld, rotating('trust', { verified: true })],
+      'phase 2 begins': [healthyWorld, rotating('certificates', {}, true)],
+      'phase 3 begins': [healthyWorld, rotating('removal', {}, true)],
+      'all at once, although a host has yet another CA': [
+        healthyWorld,
+        stranger('pi2'),
+        stranger('pi3', 'peer'),
+        rotating('removal', { atOnce: true }, true),
+      ],
+      'all at once, interrupted': [healthyWorld, rotating('removal', { atOnce: true })],
+      'a certificate is gone while no CA can sign': [
+        healthyWorld,
+        rotating('trust', { signer: undefined }),
+        gone('pi2', `${SSL}/peer.pem`),
+      ],
+    },
+    'preflight-rotation.txt',
+    (plan) => [...showFindings(plan), ...showSteps(/^rotate-ca|^issue-client/)(plan).slice(2)],
+  ));
+
+it('a plan names the CAs that it creates or begins to trust', () =>
+  checkScenes(
+    {
+      'one CA': [fresh({ ca: { peers: 'same' } })],
+      'two below a CA that is not examined yet': [fresh({ ca: { ...BELOW, peers: 'separate' } })],
+      'the one for peers': [newWorld, recorded({ ca: { client: { certificatePem: fakeCa('client'), hasKey: true } } })],
+      'an external CA that is not examined yet': [fresh({ ca: VAULT })],
+    },
+    'steps-authority.txt',
+    showSteps(/-ca$/),
+  ));
+
+it('the state of a change of the CA is reported with indented commands', () => {
+  const profile = profileOf();
+  const next = ['Then the next phase:', '  etcd-wizard certs rotate-ca lab'];
+  const needs = [
+    'Before phase 3 every client in other hands needs its new certificate:',
+    '  etcd-wizard certs export lab --client root --out ./root --force',
+  ];
+  const done = 'Every member has certificates of the new CA, and still trusts both.';
+  expect(describeDone(profile, 'certificates', 'lab')).toEqual([
+    `The change of the CA, phase 2 of 3, is done. ${done}`,
+    ...needs,
+    ...next,
+  ]);
+  expect(describeDone(profile, 'removal', 'lab')).toEqual([
+    'The CA has been replaced. Every member trusts the new CA alone.',
+  ]);
+  expect(describeRotation(profile, { phase: 'certificates', since: NOW, verified: true }, 'lab')).toEqual([
+    `The CA is being replaced: phase 2 of 3, since 2026-11-21. ${done}`,
+    ...needs,
+    ...next,
+  ]);
+  expect(describeRotation(profile, { phase: 'trust', since: NOW }, 'lab')).toEqual([
+    'The CA is being replaced: phase 1 of 3, since 2026-11-21. This phase is not complete.',
+    'To complete it:',
+    '  etcd-wizard certs rotate-ca lab',
+  ]);
+});
+
+it('a new CA removes the stops for an expired or lost one, whatever warnings there are', () => {
+  const text = { what: '', why: '' };
+  const find = (id: string, hosts: string[]) =>
+    findCaReplacement([warn('sd-card', [], text), stop(id, hosts, text)], { hasUser: true, members: 2 });
+  expect(find('ca-expired', [])).toEqual({});
+  expect(find('ca-mismatch', ['pi1', 'pi2'])).toEqual({ loss: 'lost' });
+  expect(find('ca-mismatch', ['pi1'])).toBeUndefined();
+  expect(findCaReplacement([], { hasUser: true, members: 2 })).toBeUndefined();
+});
+
+const elsewhere = recorded({ caPlace: 'another place' });
+it.each<[string, boolean, Scenes[string]]>([
+  ['a new self-signed CA', false, [newWorld]],
+  ['a new cluster', true, [fresh({ ca: VAULT })]],
+  ['nothing to sign', false, external(VAULT)],
+  ['a single certificate to sign', true, [...external(VAULT), recorded({ clients: {} })]],
+  ['another place of the CA', true, [...external(VAULT), elsewhere]],
+  ['another place, in a plan that stops', false, [...external(VAULT), elsewhere, stranger('pi2')]],
+])('the external CA is examined for %s: %s', (_, expected, scene) => {
+  const { input } = build(scene);
+  expect(needsAuthority(input, planCluster(input))).toBe(expected);
+});
