@@ -75,3 +75,22 @@ describe('a damaged bucket', () => {
     await expect(file.list('key')).rejects.toThrow('damaged');
   });
 });
+
+it('a bucket is scanned in the order of the file, whatever the order of its keys', async () => {
+  const bytes = writeDatabase({ key: Array.from({ length: 12 }, (_, index) => ({ key: `${index}`, value: 'x' })) });
+  bytes.writeBigUInt64LE(4n, 5 * PAGE + 16 + 8);
+  bytes.writeBigUInt64LE(2n, 5 * PAGE + 48 + 8);
+  const ids: number[] = [];
+  for await (const { id } of (await BoltFile.open(reading(bytes))).scan('key')) ids.push(id);
+  expect(ids).toEqual([2, 3, 4]);
+});
+
+it('pages have at least 512 bytes', async () => {
+  const open = (pageBytes: number) => {
+    const bytes = writeDatabase({});
+    bytes.writeUInt32LE(pageBytes, 24);
+    return BoltFile.open(reading(bytes));
+  };
+  await expect(open(512)).resolves.toBeInstanceOf(BoltFile);
+  await expect(open(511)).rejects.toThrow('Its format is not known.');
+});

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { findKnownFaults, rateRelease } from '../../src/etcd/known-faults.ts';
+import { renderReleasesTable } from '../../src/etcd/docs.ts';
+import { findKnownFaults, listFaultyReleases, rateRelease } from '../../src/etcd/known-faults.ts';
 import { KNOWN_FAULTS } from '../../src/etcd/known-faults-table.ts';
 import { LATEST_RELEASES } from '../../src/etcd/next-releases.ts';
 
@@ -80,4 +81,17 @@ describe('rateRelease', () => {
   it('says since when a minor version gets no fixes', () => {
     expect(rateRelease('3.4.45').ended).toBe('2026-06-01');
   });
+});
+
+it('the releases with a fault are named by minor version', () => {
+  const affected = { '3.3': [0], '3.4': [25], '3.5': [3, 4], '3.6': [2, 4] } as const;
+  expect(listFaultyReleases({ affected })).toEqual(['all of 3.3', '3.4.25 and later 3.4', '3.5.3', '3.6.2 to 3.6.3']);
+});
+
+it('the table in the documentation has each fault below its severity', () => {
+  const table = renderReleasesTable();
+  expect(table.split('\n')).toHaveLength(2 + 4 + KNOWN_FAULTS.length);
+  expect(table).toContain(
+    '| **Data lost, damaged or different between members** | | | |\n| 3.5.0 to 3.5.2 | Killed under load, members can lose changes. | 3.5.3 | [13766](https://github.com/etcd-io/etcd/issues/13766) |',
+  );
 });

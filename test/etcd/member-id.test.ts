@@ -16,3 +16,8 @@ it.each([
 ])('%s', (_, members, known, expected) => {
   expect(hasKnownMember(members, known)).toBe(expected);
 });
+
+it('a member with several peer URLs is recognized in any order of them', () => {
+  const member = { id: 'ce2a822cea30bfca', peerUrls: ['http://localhost:7001', 'http://localhost:2380'] };
+  expect(hasKnownMember([member], { ids: [], token: 'etcd-cluster' })).toBe(true);
+});
