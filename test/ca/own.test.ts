@@ -109,6 +109,14 @@ describe('RememberedSecrets', () => {
     expect(await person.secret(question())).toBe('answer 4');
   });
 
+  it('does not repeat a refused answer after the next prompt was left unanswered', async () => {
+    const answers = ['wrong', undefined, 'right'];
+    const person = new RememberedSecrets().wrap({ secret: async () => answers.shift() } as unknown as Interaction);
+    await person.secret(question());
+    await person.secret(question({ retry: true }));
+    expect(await person.secret(question())).toBe('right');
+  });
+
   it('keeps no password of a host', async () => {
     let asked = 0;
     const person = new RememberedSecrets().wrap({ secret: async () => `${++asked}` } as unknown as Interaction);

@@ -1,10 +1,13 @@
 /** The client at a server that hangs, cuts connections, or asks it to wait. */
+
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WizardError } from '../../../src/base/errors.ts';
+import { hideKnown } from '../../../src/base/secrets/known.ts';
 import { type ClientOptions, VaultClient } from '../../../src/ca/vault/client.ts';
+import type { VaultError } from '../../../src/ca/vault/errors.ts';
 import { parseResponse } from '../../../src/ca/vault/http-request.ts';
 
 type Answer = (response: ServerResponse, request: IncomingMessage) => unknown;
@@ -118,4 +121,83 @@ describe('parseResponse', () => {
     const parsed = parseResponse(new URL('http://vault.example'), { status: 204, headers, text: '\n' }, 1000, 3000);
     expect(parsed).toStrictEqual({ status: 204, data: {}, errors: [], body: {}, ...expected });
   });
+});
+
+it.each([
+  ['http:', 300, '/there'],
+  ['http:', 399, '/there'],
+  ['http:', 299, 'not-vault'],
+  ['http:', 400, 'https-only'],
+  ['http:', 401, 'not-vault'],
+  ['https:', 400, 'not-vault'],
+])('over %s the status %d with a location and Go’s hint at TLS gives %s', (protocol, status, expected) => {
+  const response = { status, headers: { location: '/there' }, text: 'Client sent an HTTP request to an HTTPS server.' };
+  const parse = async () => parseResponse(new URL(`${protocol}//vault.example`), response, 0, 0).location;
+  return expect(parse().catch(({ kind }: VaultError) => kind)).resolves.toBe(expected);
+});
+
+it('only a successful answer is kept for the run', async () => {
+  const refuse: Answer = (response) => response.writeHead(400).end();
+  const { client, requests } = await connect([refuse, refuse, well]);
+  const read = (accept: number[] = []) =>
+    client.read({ method: 'GET', path: 'a', accept }).then(
+      ({ status }) => status,
+      ({ message }: Error) => message,
+    );
+  const results = [await read(), await read([400]), await read(), await read()];
+  expect([results, requests.length]).toEqual([['Vault refused to read a.', 400, 200, 200], 3]);
+});
+
+it('a request names the state of the cluster after the last answer', async () => {
+  const { get, requests } = await connect([(response) => response.writeHead(204, { 'x-vault-index': 'abc' }).end()]);
+  await get();
+  await get();
+  expect(requests.map(({ headers }) => headers['x-vault-index'])).toEqual([undefined, 'abc']);
+});
+
+it('secrets of a request are hidden where a server repeats them', async () => {
+  const { client } = await connect([well]);
+  await client.request({
+    method: 'POST',
+    path: 'a',
+    token: 's.Ahorn-1',
+    body: { password: 'Ahorn-2', secret_id: 'Ahorn-3' },
+  });
+  expect(hideKnown('s.Ahorn-1 Ahorn-2 Ahorn-3', '*')).toBe('* * *');
+});
+
+it('closing ends a request that is under way', async () => {
+  let closed: Promise<void> | undefined;
+  const { client, get } = await connect([
+    () => {
+      closed = client.close();
+    },
+  ]);
+  expect(await get()).toMatch(/^The request to Vault at http:\S+ failed/);
+  await closed;
+});
+
+it.each<[string, Answer]>([
+  ['an answer', well],
+  ['a failure', cut],
+])('no timeout keeps the program running after %s', async (_, answer) => {
+  const { get } = await connect([answer]);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  await get();
+  expect(vi.getTimerCount()).toBe(0);
+});
+
+it('a CA that is too new is waited for, until the user interrupts', async () => {
+  const stop = new AbortController();
+  const tooNew: Answer = (response) =>
+    response.writeHead(400).end(JSON.stringify({ errors: ["notBefore before signer's notBefore"] }));
+  const { get, requests } = await connect([tooNew], { signal: stop.signal });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  const real = setTimeout;
+  const spy = vi.spyOn(globalThis, 'setTimeout').mockImplementation(((run: () => void, ms: number) => {
+    if (ms < 10_000) setImmediate(() => stop.abort());
+    return real(run, ms);
+  }) as typeof setTimeout);
+  const error = await get().finally(() => spy.mockRestore());
+  expect([error, requests.length]).toEqual(['Interrupted.\n', 1]);
 });

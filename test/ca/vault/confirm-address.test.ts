@@ -1,6 +1,6 @@
-import { writeFileSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { confirmAddress } from '../../../src/ca/vault/confirm-address.ts';
 import { createFolder } from '../../create-folder.ts';
 import { caExtensions, makeCertificate, NOW } from '../../pki/certificates.ts';
@@ -55,4 +55,22 @@ it('the environment confirms an address, with a CA only if it names the same one
 
 it('nothing is sent to an address that was declined', async () => {
   await expect(ask([[HOME]], { accepts: false })).rejects.toMatchObject({ kind: 'not-confirmed' });
+});
+
+it.each([
+  [undefined, `VAULT_ADDR=${HOME}`],
+  [first, `VAULT_ADDR=${HOME} VAULT_CACERT=${first}`],
+])('the question and the error after a "no" name the address and its CAs (%#)', async (caFile, variables) => {
+  const sendCredentials = vi.fn(async () => false);
+  const options = { origin: HOME, caFile, what: 'a token', folder: root, environment: {}, now: () => NOW };
+  await expect(confirmAddress({ ...options, interaction: { sendCredentials } })).rejects.toMatchObject({
+    message: `Nothing was sent to ${HOME}: you declined.`,
+    next: [expect.any(String), `If it is, confirm it, or set it in the environment: ${variables}`],
+  });
+  expect(sendCredentials.mock.calls).toEqual([[{ address: HOME, what: 'a token', caFile }]]);
+});
+
+it('only the user may read and change what was confirmed', async () => {
+  await ask([[HOME]]);
+  expect(statSync(join(root, `${count}`, 'vault.json')).mode & 0o777).toBe(0o600);
 });

@@ -42,13 +42,15 @@ describe('a mount that this client has made', () => {
     ['pki/roles/pi1', answer(404, 'no handler for route "pki/"'), true],
     ['auth/userpass/users/a', answer(403), true],
     ['pki/roles/pi1', answer(404), false],
-    ['pki/roles/pi1', answer(500), false],
+    ['pki/roles/pi1', answer(500, 'no handler for route'), false],
     ['pki2/roles/pi1', answer(403), false],
     ['old/roles/pi1', answer(403), false],
     ['refused/roles/pi1', answer(403), false],
     ['read/roles/pi1', answer(403), false],
   ])('may be unknown to another node at first: %s %o: %s', (path, response, isLag) => {
-    expect(consistency.findLag(path, response) !== undefined).toBe(isLag);
+    expect(consistency.findLag(path, response)?.reason).toBe(
+      isLag ? `does not know ${path} on all nodes yet` : undefined,
+    );
   });
 });
 

@@ -1,7 +1,8 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readCredentialsFile } from '../../../src/ca/vault/credentials-file.ts';
+import { hideKnown } from '../../../src/base/secrets/known.ts';
+import { parseCredentials, readCredentialsFile } from '../../../src/ca/vault/credentials-file.ts';
 import { createFolder } from '../../create-folder.ts';
 
 const folder = createFolder();
@@ -58,4 +59,11 @@ describe('readCredentialsFile', () => {
       why: expect.stringMatching(why),
     });
   });
+});
+
+it('the values of a file are hidden in all output, and an error names the file', () => {
+  expect(() => parseCredentials('VAULT_TOKEN="s.Birke-4"\nmoo', 'my.env')).toThrow(
+    'Line 2 of my.env is not a credential for Vault.',
+  );
+  expect(hideKnown('is s.Birke-4', '*')).toBe('is *');
 });

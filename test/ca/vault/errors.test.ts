@@ -85,3 +85,72 @@ describe('an error response of Vault', () => {
     expect(formatVaultErrors(['x'.repeat(601)])).toBe('x'.repeat(600));
   });
 });
+
+const bare = { method: 'LIST', path: 'pki/keys', authenticated: true } as const;
+it.each<[number, string[], Partial<RequestContext>, string[]]>([
+  [
+    503,
+    ['local node not active.  '],
+    {},
+    [
+      `Vault at ${ORIGIN} is a standby, and no node is active.`,
+      'Vault reports: local node not active.',
+      `VAULT_ADDR=${ORIGIN} vault status`,
+    ],
+  ],
+  [429, [], {}, ['Vault’s rate limit was exceeded.', 'It answered 429.', 'vault list sys/quotas/rate-limit']],
+  [
+    400,
+    ['rate limit quota exceeded'],
+    {},
+    [
+      'Vault’s rate limit was exceeded.',
+      'Vault reports: rate limit quota exceeded.',
+      'vault list sys/quotas/rate-limit',
+    ],
+  ],
+  [
+    400,
+    ['operation unavailable in namespaces'],
+    {},
+    [
+      'Vault does not list pki/keys within a namespace.',
+      'Vault reports: operation unavailable in namespaces.',
+      'Remove ca.vault.namespace, or use the namespace that holds the PKI mount.',
+    ],
+  ],
+  [
+    403,
+    ['permission denied\n'],
+    { namespace: 'team' },
+    [
+      'Vault does not accept the token.',
+      'Vault reports: permission denied. It has expired, was revoked, or belongs to another Vault or namespace.',
+      `VAULT_ADDR=${ORIGIN} vault login -namespace=team`,
+    ],
+  ],
+  [
+    403,
+    [],
+    { namespace: 'team' },
+    [
+      'This token may not list pki/keys in the namespace team.',
+      'It answered 403. Vault answers the same for a missing mount and for a wrong namespace.',
+      'path "pki/keys" { capabilities = ["list"] }',
+    ],
+  ],
+])('the status %d with %j is explained without a purpose and a login', (status, errors, more, expected) => {
+  const { message, why, next } = createResponseError({ status, errors }, { ...bare, ...more }, ORIGIN);
+  expect([message, why, next.at(-1)]).toEqual(expected);
+});
+
+it('a missing path is reported with its host and namespace', () => {
+  expect(createResponseError({ status: 404, errors: [] }, { ...asked, namespace: 'team' }, ORIGIN)).toMatchObject({
+    host: 'pi1',
+    message: 'Vault has nothing at pki/sign/etcd-pi1 in the namespace team.',
+    next: [
+      'Check that ca.vault.mount names a PKI mount. Mounts in the namespace team:',
+      'vault secrets list -namespace=team',
+    ],
+  });
+});

@@ -1,7 +1,9 @@
 /** The evaluation of roles without a server; role.system.test.ts compares it with one. */
+
 import { describe, expect, it } from 'vitest';
 import { evaluateRole, selectKeyAlgorithm } from '../../../src/ca/vault/evaluate-role.ts';
 import { checkCommonName, filterRefusedAddresses, type NameRefusal, Role } from '../../../src/ca/vault/role.ts';
+import type { LeafSpec } from '../../../src/pki/types.ts';
 import type { KeyAlgorithm } from '../../../src/profile/schema.ts';
 import { LIMITS, leaf, ROLES } from './roles.ts';
 
@@ -52,6 +54,9 @@ it.each<[name: string, settings: Record<string, unknown>, NameRefusal | undefine
   ['a1b2c.lan', { allow_glob_domains: true, allowed_domains: ['x', 'a*b*c.lan'] }, undefined],
   ['a1c2b.lan', { allow_glob_domains: true, allowed_domains: ['a*b*c.lan'] }, 'domains'],
   ['b1.lan', { allow_glob_domains: true, allowed_domains: ['a*b*.lan', '*.home'] }, 'domains'],
+  ['abc.lan', { allow_glob_domains: true, allowed_domains: ['a*b*b*.lan'] }, 'domains'],
+  ['abc.lan', { allow_glob_domains: true, allowed_domains: ['*a*.lan'] }, undefined],
+  ['*.Home', { allow_subdomains: true, allowed_domains: 'lan, HOME' }, undefined],
   ['localhost', {}, undefined],
   ['localhost', { allow_localhost: false }, 'localhost'],
   ['a.localhost', { allow_subdomains: true }, undefined],
@@ -148,4 +153,65 @@ it('a role that ignores the names of a request is reported for those that are no
       remedy: [expect.any(String), 'vault patch int/roles/pi1 use_csr_sans=true'],
     },
   ]);
+});
+
+it.each<[string, Record<string, unknown>, Partial<LeafSpec>, string[]]>([
+  [
+    'addresses outside its ranges',
+    { allowed_ip_sans_cidr: ['10.0.0.0/8'] },
+    {},
+    [
+      'would not sign for 127.0.0.1 and ::1',
+      'Its allowed_ip_sans_cidr is 10.0.0.0/8.',
+      'allowed_ip_sans_cidr=10.0.0.0/8,127.0.0.1/32,::1/128',
+    ],
+  ],
+  [
+    'other names',
+    { allow_any_name: false, allow_bare_domains: true, allowed_domains: ['lan'] },
+    { commonName: 'a', dnsNames: ['b'] },
+    [
+      'would not sign for a and b',
+      'Its allowed_domains is lan and allow_bare_domains is true.',
+      'allowed_domains=lan,a,b allow_bare_domains=true',
+    ],
+  ],
+  [
+    'a client without its usage',
+    { server_flag: false, client_flag: false },
+    { role: 'client' },
+    [
+      'issues certificates without clientAuth',
+      'Its client_flag is false. etcd’s servers are clients too: they dial each other, and themselves.',
+      'client_flag=true',
+    ],
+  ],
+  ...(
+    [
+      [{ max_ttl: 86_340 }, 1439, 'max_ttl is 86340', 'max_ttl=720h'],
+      [{ not_after: '2020-01-01T00:00:00Z' }, 0, 'not_after is 2020-01-01T00:00:00Z', "not_after=''"],
+    ] as const
+  ).map(([settings, minutes, has, change]): [string, Record<string, unknown>, Partial<LeafSpec>, string[]] => [
+    `${minutes} minutes`,
+    settings,
+    {},
+    [
+      `signs for ${minutes} minutes only`,
+      `Its ${has}. A member whose certificate expires leaves the cluster; less than a day cannot be renewed in time.`,
+      change,
+    ],
+  ]),
+])('the command that changes a role is complete for %s', (_, settings, spec, [what, why, change]) => {
+  const role = new Role('int', 'r', { key_type: 'any', allow_any_name: true, ...settings });
+  expect(evaluateRole(role, [leaf(spec)], { ...LIMITS, namespace: 'team' }).findings).toMatchObject([
+    {
+      ...{ what: `The role r (mount int) ${what}.`, why },
+      remedy: [expect.any(String), `vault patch -namespace=team int/roles/r ${change}`],
+    },
+  ]);
+});
+
+it('a role for exactly one day is accepted', () => {
+  const role = new Role('int', 'r', { key_type: 'any', allow_any_name: true, max_ttl: 86_400 });
+  expect(evaluateRole(role, [leaf()], LIMITS).findings).toEqual([]);
 });

@@ -1,5 +1,5 @@
 /** Files on this machine that a run with Vault reads: the token of `vault login`, credentials, and trusted CAs. */
-import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WizardError } from '../../../src/base/errors.ts';
@@ -67,6 +67,27 @@ describe('a file for new credentials', () => {
   ])('is refused if it is %s', async (_title, prepare, expected) => {
     prepare();
     expect([await write('pi1'), await listCredentialVariables(path)]).toEqual([[REFUSED, ...expected], undefined]);
+  });
+
+  it('gets new secrets below its comment, keeps them, and marks those that are replaced', async () => {
+    const add = async (...logins: [string, boolean][]) => {
+      const wanted = logins.map(([name, renewed]) => ({ identity: { name, principals: [name] } as Login, renewed }));
+      return Object.fromEntries(
+        await writeCredentials({ path, comment: ['one', 'two'], auth: 'token', logins: wanted }),
+      );
+    };
+    const first = await add(['a', false], ['b', false]);
+    const second = await add(['a', false], ['b', true]);
+    expect([first.a, first.b, second.b]).toEqual(Array(3).fill(expect.stringMatching(/^[\w-]{32}$/)));
+    expect([second.a === first.a, second.b === first.b]).toEqual([true, false]);
+    expect(readFileSync(path, 'utf8').split('\n')).toEqual([
+      ...['# one', '# two', `ETCD_WIZARD_VAULT_A_TOKEN=${first.a}`],
+      ...[`# replaced: ETCD_WIZARD_VAULT_B_TOKEN=${first.b}`, `ETCD_WIZARD_VAULT_B_TOKEN=${second.b}`, ''],
+    ]);
+    expect(statSync(path).mode & 0o777).toBe(0o600);
+    expect(await listCredentialVariables(path)).toEqual(
+      new Set(['ETCD_WIZARD_VAULT_A_TOKEN', 'ETCD_WIZARD_VAULT_B_TOKEN']),
+    );
   });
 
   it('stays as it is if two logins would have one variable', async () => {
