@@ -43,6 +43,11 @@ describe('orderChain', () => {
     expect(order(root)).toEqual({ chain: [], strays: [], missing: undefined });
   });
 
+  it('takes no CA with only the name or only the key of the issuer', async () => {
+    const [namesake, renamed] = [await ca('root'), await ca('renamed', { sameKeyAs: root })];
+    expect(order(middle, namesake, renamed)).toMatchObject({ chain: [], missing: 'CN=root' });
+  });
+
   it.each([
     ['itself to one that another CA signed', [crossed, root], 'root by root'],
     ['that is valid to one that has expired', [expired, crossed, other], 'root by other'],
@@ -60,6 +65,8 @@ describe('findLowestCa', async () => {
   it.each([
     ['the CA that signed none of the others', [root, middle, low, leaf], 'low by middle'],
     ['it in any order', [low, leaf, root, middle], 'low by middle'],
+    ['the only CA beside a leaf', [leaf, root], 'root by root'],
+    ['the first of a root and its renewal', [root, expired, other], 'root by root'],
     ['a root beside another', [other, root], 'other by other'],
     ['the first certificate if there is no CA', [leaf], 'leaf by low'],
     ['the first of CAs that signed each other', [firstBySecond, secondByFirst], 'first by second'],

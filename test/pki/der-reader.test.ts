@@ -1,5 +1,13 @@
 import { expect, it } from 'vitest';
-import { type Der, readElement, readOid, readSmallInteger, readText, readTime } from '../../src/pki/der-reader.ts';
+import {
+  type Der,
+  readElement,
+  readOid,
+  readSequence,
+  readSmallInteger,
+  readText,
+  readTime,
+} from '../../src/pki/der-reader.ts';
 
 /** @returns the value, or the message of the error */
 function read(reader: (element: Der) => unknown, hex: string): unknown {
@@ -36,6 +44,16 @@ it.each<[string, unknown, (element: Der) => unknown, string]>([
   ['an empty number', '✗ a bad number', readSmallInteger, '0200'],
   ['a UniversalString', '\u{10ffff}\ufffd', readText, '1c080010ffff00110000'],
   ['a UniversalString that is cut off', '#000070', readText, '1c03000070'],
+  ['a BMPString', 'pü€', readText, '1e06007000fc20ac'],
+  ...['12', '13', '14', '16', '1a', '1b'].map((tag): [string, unknown, typeof readText, string] => [
+    `a string of the type ${tag}`,
+    '1ü',
+    readText,
+    `${tag}0231fc`,
+  ]),
+  ['an identifier with an empty middle byte', '1.2.16384', readOid, '06042a818000'],
+  ['a text as an identifier', '✗ tag 13 where 6 belongs', readOid, '130131'],
+  ['a missing element', '✗ tag none where 30 belongs', () => readSequence(undefined), '0500'],
   ['a BMPString that is cut off', '#70', readText, '1e0170'],
   ['the last UTCTime', '2049-12-31T23:59:59.000Z', date, time('17', '491231235959Z')],
   ['the first UTCTime', '1950-01-01T00:00:00.000Z', date, time('17', '500101000000Z')],

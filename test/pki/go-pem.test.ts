@@ -12,6 +12,7 @@ it.each<[string, string, string[]]>([
   ['a block', good, ['X etcd!']],
   ['two blocks in their order', good + block('ZWE=\n', 'Y'), ['X etcd!', 'Y ea']],
   ['a block after text', `Subject: pi1\n\n${good}`, ['X etcd!']],
+  ['a block after an empty line', `\n${good}`, ['X etcd!']],
   ['a block that begins within a line', ` ${good}`, []],
   ['a block whose end lacks the line break', good.trimEnd(), ['X etcd!']],
   ['Windows’ line ends', good.replaceAll('\n', '\r\n'), ['X etcd!']],
@@ -40,6 +41,8 @@ it.each<[string, string, string[]]>([
   );
   expect(found).toEqual(expected);
 });
+
+it('decodePemBlocks stops after 1000 blocks', () => expect(decodePemBlocks(good.repeat(1001))).toHaveLength(1000));
 
 it.each([
   ['', true],

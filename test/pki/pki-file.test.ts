@@ -5,6 +5,7 @@ import type { WizardError } from '../../src/base/errors.ts';
 import { createCa } from '../../src/pki/ca.ts';
 import { writeCrl } from '../../src/pki/crl-writer.ts';
 import {
+  bitString,
   integer,
   objectId,
   octetString,
@@ -31,7 +32,7 @@ const ec = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const p12 = writePkcs12({ ...ca, caPem: ca.certificatePem, name: 'home', passphrase: 'word' });
 const crl = writeCrl('Home CA', [{ serial: '0F', at: NOW }]);
 const tar = Buffer.alloc(512);
-tar.write('ustar', 257);
+tar.write('ustar ', 257);
 const contentInfo = (id: string) => toDer(sequence(objectId(id), tagged(0, integer(0))));
 const mail = (text: string) => `Hello,\n\n> ${text.replaceAll('\n', '\n> ')}\nBye`;
 
@@ -67,6 +68,12 @@ const FILES: Readonly<Record<string, Buffer | string>> = {
       tagged(0, sequence(integer(1), setOf(), sequence(objectId(OID.data)), tagged(0, rawSequence(certificate)))),
     ),
   ),
+  'PKCS#7 with an attribute certificate': toDer(
+    sequence(objectId(OID.signedData), tagged(0, sequence(tagged(0, tagged(2, integer(0)), rawSequence(certificate))))),
+  ),
+  'PKCS#7 without certificates': toDer(sequence(objectId(OID.signedData), tagged(0, sequence(integer(1))))),
+  'a structure of version 1 that is no key': toDer(sequence(integer(1), setOf(octetString(Buffer.alloc(200))))),
+  'a damaged certificate of version 3': toDer(sequence(sequence(tagged(3)), sequence(), bitString(Buffer.of()))),
   'damaged PKCS#7': contentInfo(OID.signedData),
   'an encrypted mail': contentInfo(OID.envelopedData),
   'a structure of another kind': toDer(sequence(octetString(Buffer.alloc(200)))),
@@ -74,6 +81,12 @@ const FILES: Readonly<Record<string, Buffer | string>> = {
   'a parameter file': '-----BEGIN DH PARAMETERS-----\nAAAA\n-----END DH PARAMETERS-----\n',
   'an unknown block': '-----BEGIN SSH2 KEY-----\nAAAA\n-----END SSH2 KEY-----\n',
   'an OpenSSH key': '-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n-----END OPENSSH PRIVATE KEY-----\n',
+  'PKCS#1 under a passphrase': rsa.privateKey.export({
+    type: 'pkcs1',
+    format: 'pem',
+    cipher: 'aes-128-cbc',
+    passphrase: 'x',
+  }),
   'a key under DES': legacyKey('DES-CBC'),
   'a key under RC2': legacyKey('RC2-64-CBC'),
   'a key under triple DES': legacyKey('DES-EDE3-CBC'),

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createCa, openCa } from '../../src/pki/ca.ts';
 import { inspectCertificate } from '../../src/pki/certificate.ts';
 import { issueLeaf } from '../../src/pki/leaf.ts';
+import { toPem } from '../../src/pki/pem.ts';
 import { writePkcs12 } from '../../src/pki/pkcs12-writer.ts';
 import { decryptKey, encryptKey, hasMatchingKey, isEncryptedKey, readPublicKey } from '../../src/pki/private-key.ts';
 import { leafSpec, NOW } from './certificates.ts';
@@ -28,6 +29,7 @@ describe('a private key', () => {
   it.each([
     ['an empty file', '', /is empty/],
     ['a certificate', leaf.certificatePem, /This is a certificate, not a private key/],
+    ['another block', toPem('PUBLIC KEY', Buffer.of(1)), /^This holds no private key but a PUBLIC KEY\.$/],
     ['a cut-off key', leaf.keyPem.slice(0, 90), /has no end/],
     ['a damaged key', leaf.keyPem.replace(/MIG.{20}/, (start) => start.split('').reverse().join('')), /cannot be read/],
     ['text', 'hello', /not a private key in PEM form/],
