@@ -53,6 +53,14 @@ describe('a folder of keys', () => {
     expect(list('a/', ['a/', 'a/b']).entries.map(([name]) => name)).toEqual(['a/', 'a/b']);
   });
 
+  it('adds up the sizes in a folder, and marks no key as one', () => {
+    const counts = { deleted: 0, changed: 0 };
+    expect(listFolder(tableOf(['b', 'a/1', 'a/2']), '').entries).toEqual([
+      { name: 'a/', isFolder: true, keys: 2, bytes: 20, ...counts },
+      { name: 'b', keys: 1, bytes: 10, ...counts },
+    ]);
+  });
+
   it('counts what became of its keys', () => {
     const changes = new Map<string, Change>([
       ['/registry/pods/default/web', 'deleted'],
@@ -89,6 +97,34 @@ describe('a comparison', () => {
 
   it('reads few values if the history is the same', async () => {
     expect(await compare(5000, (name) => name)).toEqual({ changed: 0, values: 64 });
+  });
+
+  it.each([
+    [true, ['listKeys']],
+    [false, ['listKeys', 'read']],
+  ])('asks for no more after an interruption; another page follows: %s', async (hasMore, expected) => {
+    const stop = new AbortController();
+    const calls = new Set<string>();
+    const table = tableOf(Array.from({ length: 33 }, (_, n) => `key${n}`));
+    let requests = 0;
+    const client = {
+      listKeys: async () => {
+        if (calls.has('listKeys')) throw new Error('listed again');
+        calls.add('listKeys');
+        if (hasMore) stop.abort(new Error('stopped'));
+        const keys = [...table.keys()].map((name) => ({ key: Buffer.from(name), version: 1, revision: 99 }));
+        return { keys, revision: 99, next: hasMore ? Buffer.from('z') : undefined };
+      },
+      read: async () => {
+        calls.add('read');
+        requests += 1;
+        stop.abort(new Error('stopped'));
+        return undefined;
+      },
+    };
+    const snapshot = { table, read: async () => ({ value: Buffer.of(), lease: '0' }) };
+    await expect(compareKeys(snapshot, client, '', stop.signal)).rejects.toThrow('stopped');
+    expect([[...calls], requests]).toEqual([expected, hasMore ? 0 : 32]);
   });
 
   it('finds other values of revisions that came again after a restore', async () => {

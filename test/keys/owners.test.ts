@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { ChosenKey } from '../../src/keys/chosen.ts';
 import { parseObject } from '../../src/keys/kubernetes.ts';
-import { findMissingOwners } from '../../src/keys/owners.ts';
-import { storedObject } from './fixtures.ts';
+import { arrangeByOwner, findMissingOwners } from '../../src/keys/owners.ts';
+import { type ObjectFacts, storedObject } from './fixtures.ts';
 
 const [SET, JOB] = [
   { kind: 'ReplicaSet', name: 'web', uid: 'r' },
@@ -44,4 +44,42 @@ it.each<[string, Record<string, Buffer>, string[]]>([
   );
   expect(missing).toMatchObject(expected.map((key) => ({ key, needed: ['pods/pod'], isNamespace: false })));
   expect(asked).toEqual(['sets/web', 'jobs/job']);
+});
+
+const choose = (facts: ObjectFacts): ChosenKey => ({
+  ...{ name: facts.uid, state: 'deleted', revision: 0 },
+  object: parseObject(storedObject(facts)),
+});
+
+it('owners are told apart by kind, name and id, and not searched for after an interruption', async () => {
+  const owners = [SET, { ...SET, uid: 'later' }, { ...SET, kind: 'Service' }, { ...SET, name: 'db' }];
+  const chosen = owners.map((owner, index) =>
+    choose({ kind: 'Pod', name: 'pod', uid: `pod${index}`, owners: [owner] }),
+  );
+  const source = {
+    table: new Map([['sets/web', { revision: 2, bytes: 1, place: 0 }]]),
+    read: async () => ({ value: storedObject(SET), lease: '0' }),
+    close: async () => {},
+  };
+  const find = (signal: AbortSignal) => findMissingOwners(source, { read: async () => undefined }, chosen, signal);
+  expect(await find(new AbortController().signal)).toMatchObject([{ key: 'sets/web', needed: ['pod0'] }]);
+  await expect(find(AbortSignal.abort(new Error('stopped')))).rejects.toThrow('stopped');
+});
+
+it('objects that own each other are written too, after definitions', () => {
+  const chosen = [
+    { ...SET, owners: [JOB] },
+    { ...JOB, owners: [SET] },
+    { kind: 'CustomResourceDefinition', name: 'c', uid: 'c' },
+  ];
+  expect(arrangeByOwner(chosen.map(choose)).map((group) => group.map(({ name }) => name))).toEqual([
+    ['c'],
+    ['j'],
+    ['r'],
+  ]);
+});
+
+it('an entry among the owners that is no object is skipped', () => {
+  const value = { apiVersion: 'v1', kind: 'Pod', metadata: { ownerReferences: [null, JOB] } };
+  expect(parseObject(Buffer.from(JSON.stringify(value)))?.owners).toEqual([JOB]);
 });

@@ -1,5 +1,5 @@
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { stat, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { openReplacedValues, readReplacedValues } from '../../src/keys/replaced-values.ts';
 import { createFolder } from '../create-folder.ts';
@@ -19,6 +19,18 @@ it('reads the keys with a prefix, also those of which etcdctl leaves empty field
     { name: 'a/empty', bytes: 7, value: Buffer.alloc(0), revision: 0, lease: '0' },
     { name: 'a/full', bytes: 9, value: Buffer.from('xyz'), revision: 7, lease: '66' },
   ]);
+});
+
+it('lets only the user read the values, which may be secrets', async () => {
+  const path = join(folder, 'new', 'values.json');
+  await (await openReplacedValues(path)).close();
+  expect([(await stat(dirname(path))).mode & 0o777, (await stat(path)).mode & 0o777]).toEqual([0o700, 0o600]);
+});
+
+it('reports a value that cannot be added', async () => {
+  const file = await openReplacedValues(join(folder, 'closed.json'));
+  await file.close();
+  await expect(file.add('a', { value: Buffer.of(), revision: 7, lease: '0' })).rejects.toMatchObject({ code: 'state' });
 });
 
 it.each(['7', '{"key":"YQ==","value":7}', '{"key":'])('refuses the line %s', async (line) => {

@@ -53,6 +53,16 @@ it('shows folders, keys, and what became of them', async () => {
   await expect(shown.join('\n')).toMatchFileSnapshot('snapshot-keys.txt');
 });
 
+it('reads names at the border of the short form of a length, and leaves deleted keys out', async () => {
+  const path = join(cluster.path, 'names.db');
+  const names = [127, 128].map((length) => 'n'.repeat(length));
+  const changes = [...names, 'gone'].map((key) => ({ key, value: 'x' }));
+  await writeFile(path, writeSnapshot([...changes, { key: 'gone' }]));
+  const keys = await SnapshotKeys.open(path, '', new AbortController().signal);
+  await keys.close();
+  expect([...keys.table.keys()]).toEqual(names);
+});
+
 it('reads values and leases of the last change', async () => {
   const path = join(cluster.path, 'values.db');
   const large = 'large '.repeat(2000);
@@ -77,6 +87,6 @@ it('reads values and leases of the last change', async () => {
   expect(keys.table.get('a')?.revision).toBe(3);
   expect((await keys.read('n'.repeat(130))).value.toString()).toBe('long name');
   await keys.close();
-  await expect(keys.read('a')).rejects.toMatchObject({ code: 'bad-input' });
+  await expect(keys.read('a')).rejects.toMatchObject({ code: 'bad-input', message: expect.stringContaining(path) });
   await expect(SnapshotKeys.open(path, '', AbortSignal.abort(new Error('stopped')))).rejects.toThrow('stopped');
 });

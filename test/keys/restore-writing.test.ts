@@ -1,0 +1,144 @@
+/** What is written, saved and reported when members refuse or fail while keys are restored. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { EndpointError } from '../../src/health/failure.ts';
+import { type Choice, chooseNames, type KeysClient } from '../../src/keys/chosen.ts';
+import { type KeysRequest, readKeysPlan, restoreKeys } from '../../src/keys/restore.ts';
+import { createFolder } from '../create-folder.ts';
+import { storedObject } from './fixtures.ts';
+
+const folder = createFolder();
+let count = 0;
+const { signal } = new AbortController();
+
+/** All keys have the lease 9 and are deleted, unless `client` says otherwise. */
+function stage(names: string[], client: Partial<KeysClient> = {}, choice: Partial<Choice> = {}) {
+  const calls: string[] = [];
+  const member: KeysClient = {
+    read: async () => undefined,
+    hasLease: async (lease) => calls.push(`lease ${lease}?`) > 0,
+    ...client,
+    replace: async (key, value, revision) => {
+      calls.push(`${key} with lease ${value.lease}`);
+      return (await client.replace?.(key, value, revision)) ?? { written: true };
+    },
+  };
+  const request: KeysRequest = {
+    source: {
+      table: new Map(names.map((name, place) => [name, { revision: 2, bytes: 1, place }])),
+      read: async () => ({ value: Buffer.from('before'), lease: '9' }),
+      close: async () => undefined,
+    },
+    cluster: 'homelab',
+    ask: (work) => work(member),
+    choice: { keys: [], prefixes: [''], onlyDeleted: false, withoutLease: false, ...choice },
+    replacedFile: join(folder, `${++count}.json`),
+    commands: { show: 'SHOW', again: 'AGAIN', undo: 'UNDO' },
+  };
+  const restore = (context: { accepts?: boolean; signal?: AbortSignal } = {}) =>
+    restoreKeys(request, {
+      interaction: { acceptPlan: async () => context.accepts ?? true } as never,
+      emit: () => undefined,
+      signal: context.signal ?? signal,
+    });
+  return { request, calls, restore };
+}
+const refuse = (key: Buffer) => Promise.reject(new EndpointError('etcd', 'etcd', `No ${key}`));
+
+it('chooses each key once, sorted', () => {
+  const { source, choice } = stage(['b/2', 'b/1', 'c', 'a'], {}, { keys: ['c', 'b/2'], prefixes: ['b/'] }).request;
+  expect(chooseNames(source, choice, '')).toEqual(['b/1', 'b/2', 'c']);
+});
+
+it.each([
+  [false, ['lease 9?', 'a with lease 9', 'b with lease 9']],
+  [true, ['a with lease 0', 'b with lease 0']],
+])('asks for a lease once and keeps it, unless withoutLease is set: %s', async (withoutLease, expected) => {
+  const { restore, calls } = stage(['a', 'b'], {}, { withoutLease });
+  await restore();
+  expect(calls).toEqual(expected);
+});
+
+it('writes nothing if the plan is declined', async () => {
+  const { restore, calls } = stage(['a']);
+  expect(await restore({ accepts: false })).toEqual({ outcome: 'declined', summary: ['Nothing was changed.'] });
+  expect(calls).toEqual(['lease 9?']);
+});
+
+it('saves only what it overwrites, and writes nothing if that fails', async () => {
+  const reads: string[] = [];
+  const read = async (key: Buffer) => {
+    if (reads.push(`${key}`) === 6) throw new Error('lost');
+    return `${key}` === 'a' ? { value: Buffer.from('now'), revision: 5, lease: '0' } : undefined;
+  };
+  const { restore, request, calls } = stage(['a', 'b'], { read }, { withoutLease: true });
+  await restore();
+  expect(reads).toEqual(['a', 'b', 'a']);
+  expect(JSON.parse(readFileSync(request.replacedFile, 'utf8'))).toMatchObject({ key: btoa('a'), value: btoa('now') });
+  await expect(restore()).rejects.toThrow('lost');
+  expect(calls).toHaveLength(2);
+});
+
+it('has another member write only the keys that are left', async () => {
+  let failures = 0;
+  const { restore, request, calls } = stage(
+    ['a', 'b', 'c'],
+    {
+      async replace(key) {
+        if (`${key}` === 'b') return refuse(key);
+        if (`${key}` !== 'c' || failures++ > 0) return { written: true };
+        await new Promise(setImmediate);
+        throw new Error('lost');
+      },
+    },
+    { withoutLease: true },
+  );
+  const { ask } = request;
+  request.ask = (work) => ask(work).catch(() => ask(work));
+  await expect(restore()).rejects.toMatchObject({ message: '2 keys of 3 are back.' });
+  expect(calls.map(([name]) => name)).toEqual(['a', 'b', 'c', 'c']);
+});
+
+it.each([
+  [['a', 'b', 'c', 'd'], /\. No a\. No b\. No c\.$/, false],
+  [['a', 'ok'], /^Not written: a\. No a\.$/, true],
+])('gives three reasons at most for %j, and says whether something was changed', async (names, why, partial) => {
+  const { restore } = stage(names, { replace: async (key) => (`${key}` === 'ok' ? { written: true } : refuse(key)) });
+  await expect(restore()).rejects.toMatchObject({ why: expect.stringMatching(why), partial });
+});
+
+const many = (length: number) => Array.from({ length }, (_, index) => `key${index}`);
+
+it('says after an interruption how many keys are back', async () => {
+  const stop = new AbortController();
+  const replace = async () => {
+    stop.abort();
+    return { written: true as const };
+  };
+  await expect(stage(many(40), { replace }).restore({ signal: stop.signal })).rejects.toMatchObject({
+    message: 'Interrupted. 32 keys of 40 are back.',
+    cause: expect.any(Error),
+  });
+});
+
+it('shows the commands for 1000 keys at most', async () => {
+  const { plan } = await readKeysPlan(stage(many(1001)).request, signal);
+  expect(plan.actions[0]?.commands).toHaveLength(1000);
+});
+
+it('warns of no owner for an object that does not come back', async () => {
+  const job = { kind: 'Job', name: 'job', uid: 'j' };
+  const values: Record<string, Buffer> = {
+    job: storedObject(job),
+    pod: storedObject({ kind: 'Pod', name: 'pod', uid: 'p', owners: [job] }),
+  };
+  const { request } = stage(
+    ['job', 'pod', 'text'],
+    { hasLease: async () => false },
+    { keys: ['pod', 'text'], prefixes: [] },
+  );
+  const read = async (name: string) => ({ value: values[name] ?? Buffer.of(), lease: name === 'pod' ? '9' : '0' });
+  const { plan } = await readKeysPlan({ ...request, source: { ...request.source, read } }, signal);
+  expect(plan.findings.map(({ id }) => id)).toEqual(['leases-ended']);
+});
