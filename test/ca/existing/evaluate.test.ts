@@ -69,6 +69,10 @@ const CASES: Readonly<Record<string, Case>> = {
   'a key on another curve': { spki: exportPublicKey(ec('secp256k1').publicKey) },
   'a signature of its own with SHA-1': { sameKeyAs: old, weak: 'sha1' },
   'a signature with SHA-1': { weak: 'sha1', above: { sameKeyAs: old } },
+  'a root with a negative serial number, which is not sent': { above: { serial: Uint8Array.of(0x80, 1) } },
+  'a self-signed one with usages and without CA:TRUE': { extensions: [extendedKeyUsage(OID.serverAuth)] },
+  'a root that allows one CA': { above: { extensions: caExtensions(1) } },
+  'one that ends today, with nothing to sign': { notAfter: NOW + 1000, input: { due: [] } },
   'a negative serial number': { serial: Uint8Array.of(0x80, 1), input: { hosts: ['pi1'] } },
 };
 

@@ -5,7 +5,8 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import { signTrialCertificates } from '../../../src/ca/existing/trial-signing.ts';
 import { inspectCertificate, parseCertificates } from '../../../src/pki/certificate.ts';
-import { type Extension, extendedKeyUsage } from '../../../src/pki/extension-builder.ts';
+import { objectId, sequence, setOf, toDer, utf8String } from '../../../src/pki/der-writer.ts';
+import { basicConstraints, type Extension, extendedKeyUsage, keyUsage } from '../../../src/pki/extension-builder.ts';
 import { OID } from '../../../src/pki/oids.ts';
 import type { PreflightFinding } from '../../../src/plan/finding.ts';
 import { createFolder } from '../../create-folder.ts';
@@ -31,6 +32,18 @@ const keyOf = ({ key }: TestCertificate, passphrase?: string) =>
 const [home, other] = [await ca('home'), await ca('other', undefined, caExtensions(), 4100)];
 const middle = await ca('middle', home);
 const web = await ca('web', home, []);
+const low = await ca('low', middle);
+const renew = (days: number, subject = home.name, extensions = caExtensions()) =>
+  makeCertificate({
+    name: '',
+    subject,
+    serial: Uint8Array.of(7),
+    sameKeyAs: home,
+    extensions,
+    notBefore: NOW - DAY,
+    notAfter: NOW + days * DAY,
+  });
+const ORGANIZATION = toDer(sequence(setOf(sequence(objectId(OID.organization), utf8String('Home')))));
 const PKCS12 = readRows(new URL('../../pki/pkcs12-files.txt', import.meta.url), 3);
 const [, PASSWORD = '', SEALED = ''] = PKCS12[0] ?? [];
 const [, , OPEN = ''] = PKCS12.find(([title]) => title === 'an empty password') ?? [];
@@ -75,6 +88,42 @@ const CASES: Readonly<Record<string, Setting>> = {
   'a text as the certificate': { existing: { certFile: write('notes.txt', 'hello') } },
   'a damaged certificate': { existing: { certFile: write('damaged.crt', damage('CERTIFICATE')) } },
   'a damaged key': { existing: { ...HOME, keyFile: write('damaged.key', damage('PRIVATE KEY')) } },
+  'a key as the certificate': { existing: { certFile: HOME.keyFile } },
+  'a request as the certificate': { existing: { certFile: write('home.csr', damage('CERTIFICATE REQUEST')) } },
+  'swapped files': { existing: { certFile: HOME.keyFile, keyFile: HOME.certFile } },
+  'a certificate as the key': { existing: { ...HOME, keyFile: HOME.certFile } },
+  'a public key as the key': { existing: { ...HOME, keyFile: PUBLIC } },
+  'a chain with a leaf and another CA': {
+    existing: { certFile: join(folder, 'middle.crt'), chainFile: write('more.crt', web.pem + other.pem + home.pem) },
+  },
+  'a chain without the issuer': {
+    existing: { certFile: join(folder, 'middle.crt'), chainFile: write('other.crt', other.pem) },
+  },
+  'a chain with a gap': {
+    existing: { certFile: write('low.crt', low.pem), chainFile: write('gap.crt', middle.pem + other.pem) },
+  },
+  'a CA and its renewed certificate, for less than a year': {
+    existing: { ...HOME, certFile: write('renewed.crt', (await renew(30)).pem + (await renew(365.2)).pem) },
+  },
+  'a CA for just over a year': { existing: { certFile: write('year.crt', (await renew(365.3)).pem) } },
+  'a CA without a common name': { existing: { certFile: write('org.crt', (await renew(4000, ORGANIZATION)).pem) } },
+  'a CA without any name': { existing: { certFile: write('none.crt', (await renew(4000, toDer(sequence()))).pem) } },
+  'a certificate that is no CA': { existing: { certFile: join(folder, 'web.crt') } },
+  'a CA below a root that allows none': {
+    existing: {
+      certFile: write('below.pem', middle.pem + keyOf(middle)),
+      chainFile: write('last.crt', (await renew(4000, home.name, caExtensions(0))).pem),
+    },
+  },
+  'a CA below a root that may not sign': {
+    existing: {
+      certFile: join(folder, 'below.pem'),
+      chainFile: write('unfit.crt', (await renew(4000, home.name, [basicConstraints(true), keyUsage('cRLSign')])).pem),
+    },
+  },
+  'a path below the home folder': { existing: { certFile: '~/home.crt' }, environment: { HOME: folder } },
+  'a member without a connection': { existing: { certFile: '/etc/ca.crt', host: 'pi1' } },
+  'a relative path on a member': { ...failing(new Error('not asked')), existing: { certFile: 'ca.crt', host: 'pi1' } },
   'a link to itself': { existing: { certFile: join(folder, 'loop') } },
   'a member that refuses sudo': failing(new WizardError('privilege', 'No root.', { why: 'No sudo.', next: ['ls /'] })),
   'a member that fails without a reason': failing(new WizardError('remote', 'It failed.')),
@@ -111,6 +160,36 @@ it('of two CAs without a key, that of the profile’s fingerprint is taken', asy
     const { facts } = await examined({ existing, ca: { fingerprint: inspectCertificate(pem).fingerprint } });
     expect(facts.anchors).toEqual({ client: pem });
   }
+});
+
+it('the profile’s fingerprint selects a renewed CA’s old certificate, but no leaf', async () => {
+  const old = await renew(400);
+  const select = async (existing: Setting['existing'], { pem }: TestCertificate) =>
+    (await examined({ existing, ca: { fingerprint: inspectCertificate(pem).fingerprint } })).facts.anchors.client;
+  expect(await select({ ...HOME, certFile: write('old.pem', home.pem + old.pem) }, old)).toBe(old.pem);
+  expect(await select({ certFile: write('leaf.pem', web.pem + home.pem) }, web)).toBe(home.pem);
+});
+
+it('the facts have the CAs above the signing one, and the files’ place where they are missing', async () => {
+  const inspect = async (setting: Setting) => (await examined(setting)).facts;
+  expect((await inspect({ existing: { certFile: write('up.pem', home.pem + middle.pem) } })).chainPem).toBe(home.pem);
+  expect((await inspect({ existing: HOME })).chainPem).toBeUndefined();
+  const { facts, source } = await examined({ existing: { certFile: '/etc/ca.crt', host: 'pi1' } });
+  expect(facts.name).toBe('the CA in /etc/ca.crt on pi1');
+  await expect(source.open()).rejects.toMatchObject({ host: 'pi1' });
+});
+
+it('each own intermediate limits the validity of its own certificates only', async () => {
+  const { source, state } = await stage({ existing: { ...HOME, intermediate: true }, ca: { peers: 'separate' } });
+  await state.saveCa('client', { certificatePem: (await renew(30)).pem });
+  await state.saveCa('peer', { certificatePem: (await renew(50)).pem });
+  const due = [leafSpec(), leafSpec({ id: 'peer', anchor: 'peer' }), leafSpec({ id: 'short', validityDays: 30 })];
+  expect((await source.inspect(due)).cappedDays).toEqual({ 'pi1/server': 30, peer: 50 });
+});
+
+it('a passphrase is remembered for this cluster’s existing CA only', async () => {
+  const { asked } = await examined({ existing: { certFile: P12 }, answers: [PASSWORD] });
+  expect(asked.map(({ id }) => id)).toEqual(['existing-ca:homelab']);
 });
 
 it('files are read again after a failure and after the end of a run', async () => {

@@ -129,6 +129,7 @@ describe('an existing CA', () => {
     const renewed = save('renewed', longer);
     const { facts } = await examined({ existing: renewed, state: first.state });
     expect(severe(facts.findings)).toEqual(['note ca-renewed']);
+    expect(facts.findings[0]?.remedy.at(-1)).toBe('etcd-wizard certs rotate-ca homelab');
     expect(facts.anchors.client).toBe(home.pem);
     const both = { ...HOME, certFile: write('home-twice.pem', inBoth) };
     expect((await examined({ existing: both, state: first.state })).facts.anchors.client).toBe(home.pem);
