@@ -34,3 +34,8 @@ it('a secret and an archive may lie in the home folder', async () => {
   const request = await buildRequest(io, await openProfile(io, 'lab'), 'lab', { archive: [`~/${name}`] });
   expect(request.profile.profile.etcd.archives).toMatchObject([{ arch: 'arm64', path: join(home, name) }]);
 });
+
+it('the cache lies in the home folder unless a variable names another one', () => {
+  const caches = [{}, { XDG_CACHE_HOME: '/c' }].map((more) => controllerPaths({ HOME: '/h', ...more }).cache);
+  expect(caches).toEqual(['/h/.cache/etcd-wizard', '/c/etcd-wizard']);
+});
