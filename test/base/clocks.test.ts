@@ -11,6 +11,8 @@ describe('the wrong clock', () => {
     ['this computer’s, if two hosts agree', [unset(-40_000), unset(-40_000)], 40_000, [0, 0]],
     ['every other one, beside one synchronised host', [unset(0), unset(0), synchronised(-9000)], 9000, [9000, 9000, 0]],
     ['the one further from this computer’s', [synchronised(3), synchronised(60_000)], 0, [0, 59_997]],
+    ['the outer ones of three', [-9000, -5000, 2000].map(synchronised), 5000, [-4000, 0, 7000]],
+    ['the outer ones of three that are ahead', [2000, 5000, 9000].map(synchronised), -5000, [-3000, 0, 4000]],
     ['none within the error of the measurement', [{ skewMs: 2500, errorMs: 2000 }], 0, [0]],
   ])('is %s', (_title, hosts, own, expected) => {
     const right = findTrueClock(hosts);

@@ -27,3 +27,13 @@ it('keeps the cause of an error', () => {
   const known = new WizardError('remote', '');
   expect(asWizardError(known)).toBe(known);
 });
+
+it.each([new TypeError('odd'), 'odd'])('reports the unexpected %o as a defect', (thrown) => {
+  const error = asWizardError(thrown);
+  expect(error.toJSON().error).toEqual({
+    ...{ code: 'bug', what: 'Something unexpected went wrong: odd', evidence: [] },
+    why: 'This is a defect of etcd-wizard, not of your hosts.',
+    next: ['Run it again with --verbose and report what it prints.'],
+  });
+  expect(error.cause).toEqual(typeof thrown === 'string' ? new Error(thrown) : thrown);
+});

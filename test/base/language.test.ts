@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { chooseLanguage } from '../../src/base/choose-language.ts';
+import { chooseLanguage, loadCatalogue } from '../../src/base/choose-language.ts';
 import { formatCount } from '../../src/base/format.ts';
 import { getLanguage, getLocale, setLanguage, speakMeanwhile, t } from '../../src/base/language.ts';
 
@@ -82,4 +82,16 @@ describe('the language', () => {
     expect(choose([], { LANG: 'fr_FR.UTF-8' }, false)).toBe('en');
     expect(choose(['health', '--json', '--lang', 'fr'])).toBe('en');
   });
+});
+
+it.each([
+  ['zh_CN.UTF-8', 'linux', 'en'],
+  ['zh_CN.UTF-8', 'xterm', 'zh'],
+  ['fr_FR.UTF-8', 'linux', 'fr'],
+])('the locale %s on the terminal %s speaks %s', (LANG, TERM, language) => {
+  expect(chooseLanguage({ argv: [], environment: { LANG, TERM }, isUnicodeTerminal: true })).toBe(language);
+});
+
+it('English needs no catalogue', async () => {
+  expect(await loadCatalogue('en')).toBeUndefined();
 });

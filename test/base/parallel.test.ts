@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { getEventListeners } from 'node:events';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { forEachHost, pause, unlessAborted } from '../../src/base/parallel.ts';
 
@@ -67,4 +68,32 @@ describe('an interruption', () => {
     await expect(waiting).rejects.toThrow('stopped');
     await expect(unlessAborted(Promise.resolve(3), controller.signal)).rejects.toThrow('stopped');
   });
+});
+
+it('the first host’s error counts although it comes last, and is the cause of the one with evidence', async () => {
+  const errors = ['pi1', 'pi2'].map((host) => new WizardError('remote', 'refused', { host }));
+  const failed = forEachHost(errors, async (error) => {
+    if (error.host === 'pi1') await new Promise(setImmediate);
+    throw error;
+  });
+  await expect(failed).rejects.toMatchObject({ host: 'pi1', evidence: ['pi2: refused'], cause: errors[0] });
+});
+
+it('fifty hosts are worked on at once', () => {
+  const work = vi.fn(() => never);
+  void forEachHost(Array(60).fill(0), work);
+  expect(work).toHaveBeenCalledTimes(50);
+});
+
+it('waiting leaves no timer and no listener behind, however it ends', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const controller = new AbortController();
+  const { signal } = controller;
+  await Promise.all([pause(5, signal), unlessAborted(vi.advanceTimersByTimeAsync(5), signal)]);
+  expect(getEventListeners(signal, 'abort')).toEqual([]);
+  const interrupted = pause(5, signal);
+  controller.abort();
+  expect(vi.getTimerCount()).toBe(0);
+  await expect(interrupted).rejects.toMatchObject({ code: 'interrupted' });
 });

@@ -14,6 +14,8 @@ it.each<[text: string, words: string[]]>([
   ['a\\', ['a\\']],
   ['a # b c\nd e#f', ['a', 'd', 'e#f']],
   ['# all', []],
+  ['\\a', ['a']],
+  ['""#a', ['#a']],
   ['a;b&c|d', ['a', 'b', 'c', 'd']],
   ['$A ${A}b "$A c" \'$A\'', ['a', 'ab', 'a c', '$A']],
   ['x$TWO "x$TWO"', ['xone', 'two', 'xone two']],

@@ -13,6 +13,7 @@ it.each([
 
 it.each([
   ['lists', 499, '['.repeat(499) + ']'.repeat(499), false],
+  ['lists', 501, '['.repeat(501) + ']'.repeat(501), false],
   ['lists', 502, '['.repeat(502) + ']'.repeat(502), true],
   ['fields', 502, `${Array.from({ length: 502 }, (_, level) => `${' '.repeat(level)}a:`).join('\n')} 1`, true],
   ['fields beside each other', 502, Array.from({ length: 502 }, (_, index) => `a${index}: 1`).join('\n'), false],

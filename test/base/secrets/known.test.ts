@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { hideSecrets } from '../../../src/base/secrets/hide.ts';
-import { keepNamesReadable, registerSecret } from '../../../src/base/secrets/known.ts';
+import { forgetKnown, keepNamesReadable, registerSecret } from '../../../src/base/secrets/known.ts';
 
 const SECRET = `q"7 'ß/x+&Zw`;
 
@@ -50,4 +50,43 @@ it('hides the rest of a value in which another secret was found', () => {
     '-u root:elder-flowerX9-rest',
   ])
     expect(hideSecrets(text)).not.toContain('X9');
+});
+
+it.each([
+  ['a-1', false],
+  ['a-1b', true],
+  ['kiwi7', false],
+  ['kiwi77', true],
+])('takes %j for a secret: %s', (word, isHidden) => {
+  registerSecret(` ${word}\n`);
+  expect(hideSecrets(`it is ${word}`)).toBe(`it is ${isHidden ? '[left out]' : word}`);
+});
+
+it('hides the whole of a secret that begins with another one, and its whole form in JSON', () => {
+  for (const secret of ['fig-9', 'fig-9-and-more', 'plum"8']) registerSecret(secret);
+  expect(hideSecrets('fig-9-and-more <plum\\"8>')).toBe('[left out] <[left out]>');
+});
+
+it.each([
+  ['', '[left out]Q=='],
+  ['a', 'YW[left out]E='],
+  ['ab', 'YWJ[left out]'],
+])('leaves of the base64 of %j and a secret only what the neighbours share', (before, expected) => {
+  registerSecret('medlar-741');
+  expect(hideSecrets(Buffer.from(`${before}medlar-741`).toString('base64'))).toBe(expected);
+});
+
+it('shows the secrets of a former run, and hides its names if they are secrets now', () => {
+  const text = 'sloe-1 sloe-2';
+  const shown: string[] = [];
+  for (const step of [
+    () => registerSecret('sloe-1'),
+    forgetKnown,
+    () => [keepNamesReadable(['sloe-2']), registerSecret('sloe-2')],
+    () => [forgetKnown(), registerSecret('sloe-2')],
+  ]) {
+    step();
+    shown.push(hideSecrets(text));
+  }
+  expect(shown).toEqual(['[left out] sloe-2', text, text, 'sloe-1 [left out]']);
 });
