@@ -71,14 +71,17 @@ describe('freeSpace', () => {
   });
 
   it('leaves a member alone that has little to give after the compaction', async () => {
-    Object.assign(etcd.members[0] ?? {}, { used: 7 * (GIB / 8) });
-    const { states } = await run();
+    Object.assign(etcd.members[0] ?? {}, { size: GIB / 2, used: 7 * (GIB / 16) });
+    const { states, result } = await run();
     expect(states).toEqual([
       'compact done',
       'defragment:m1 skipped too little would become free',
       'defragment:m2 done',
     ]);
     expect(calls).not.toContain('m1 defragment');
+    expect(result).toMatchObject({
+      summary: ['m1: 512 MiB, as before.', 'm2: 1.0 GiB before, 128 MiB now.', 'new: 1.0 GiB, as before.'],
+    });
   });
 
   it('clears the alarm of a full database after the work, and says so', async () => {
@@ -95,6 +98,13 @@ describe('freeSpace', () => {
     expect(result).toMatchObject({ code: 'preflight', next: expect.arrayContaining(['AGAIN']) });
     expect(events.map(({ type }) => type)).toEqual(['plan']);
     expect(calls).toEqual([]);
+  });
+
+  it('shows no plan if no member would get much back', async () => {
+    for (const member of etcd.members) Object.assign(member, { size: 2 ** 20, used: 2 ** 20 });
+    const { result, events } = await run();
+    expect(result).toEqual({ outcome: 'nothing-to-do', summary: ['No member of homelab would get much space back.'] });
+    expect([events, calls]).toEqual([[], []]);
   });
 
   it('changes nothing if the plan is declined', async () => {
@@ -121,6 +131,15 @@ describe('withAllMembers', () => {
     const advertised = first?.clientUrl;
     Object.assign(first ?? {}, { clientUrl: 'https://10.0.11.1:2379' });
     const { members } = await withAllMembers({ ...target, members: [{ name: 'x', clientUrl: advertised ?? '' }] });
+    Object.assign(first ?? {}, { clientUrl: advertised });
+    expect(members).toEqual(target.members);
+  });
+
+  it('keeps the given address of a member that does not answer', async () => {
+    const [first] = etcd.members;
+    const advertised = first?.clientUrl;
+    Object.assign(first ?? {}, { clientUrl: 'https://m1.invalid:2379', isDown: true });
+    const { members } = await withAllMembers(given('m1', 'm2'));
     Object.assign(first ?? {}, { clientUrl: advertised });
     expect(members).toEqual(target.members);
   });

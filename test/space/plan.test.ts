@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { stringify } from 'yaml';
 import { evaluateHealth } from '../../src/health/evaluate.ts';
 import type { Sample } from '../../src/health/types.ts';
 import { chooseRevision, planSpace } from '../../src/space/plan.ts';
@@ -72,4 +73,27 @@ describe('the plan to free space', () => {
   it('keeps some history for watches, unless the database is full', () => {
     expect([chooseRevision(inputOf({})), chooseRevision(inputOf(FULL))]).toEqual([40_000, 50_000]);
   });
+});
+
+// After a change: npx vitest run test/space/plan.test.ts -u
+it('the plans for members that differ are as in the file', async () => {
+  const SMALL = { dbBytes: 9e6, dbInUseBytes: 9e6 };
+  const clusters: Record<string, [members: Partial<Sample>[], revision?: number]> = {
+    'one swollen member': [[SMALL, {}, SMALL]],
+    'a single member with one change to delete': [[{}], 10_001],
+    'two members without changes to delete': [[{}, {}], 10_000],
+    'a full member beside one that was defragmented': [[FULL, { ...FULL, dbBytes: GB }, SMALL]],
+    'a release that a defragmentation damages': [[{}, { version: '3.4.3' }, {}]],
+    'a release that a power cut damages': [[{ version: '3.5.4' }, {}, { version: '3.5.4' }]],
+    'one member behind': [[{}, { quorumRead: false }, {}]],
+    'two members behind': [[{}, { quorumRead: false }, { quorumRead: false }, {}, {}]],
+  };
+  const texts = Object.entries(clusters).map(([title, [members, revision = 50_000]]) => {
+    const samples = members.map((changes, index) => sample(`m${index + 1}`, changes));
+    const health = evaluateHealth(samples, { now: 0 });
+    const { findings, actions } = planSpace({ ...inputOf({}), health, revision }, false);
+    const steps = actions.map(({ host, title: what, why, commands }) => [`${host}: ${what}`, why, ...commands]);
+    return `=== ${title}\n${stringify([...findings, ...steps], { lineWidth: 0 })}`;
+  });
+  await expect(texts.join('\n')).toMatchFileSnapshot('plan.txt');
 });
