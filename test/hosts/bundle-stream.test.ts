@@ -1,4 +1,5 @@
 /** What a host is sent to install files. */
+import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { buildBundleStream, getUnpackFolder } from '../../src/hosts/bundle-stream.ts';
 import type { FileBundle } from '../../src/hosts/transport.ts';
@@ -113,4 +114,38 @@ describe('a bundle is refused', () => {
       `s0/${longest}`,
     );
   });
+});
+
+it('a bundle has the sums of its entries and of copies, and private entries of root without a time', async () => {
+  const sha256 = 'ab'.repeat(32);
+  const files = [
+    file('/a/one', { owner: 'etcd' }),
+    file('/a/two', { content: { copyOf: '/b/old', sha256 }, group: 'adm' }),
+  ];
+  const stream = await buildBundleStream({ ...empty, files });
+  const { sums, manifest = '' } = unpack(stream);
+  const sum = (text: string) => createHash('sha256').update(text).digest('hex');
+  expect(sums).toBe(`${sum(manifest)}  manifest\n${sum('of /a/one')}  s0/one\n${sha256}  s0/two\n`);
+  expect(manifest.match(/^own.*/gm)).toEqual(['own\t0640\t-\tadm', 'own\t0640\tetcd\tetcd']);
+  const [mode, uid, gid, time] = [100, 108, 116, 136].map((at) => stream.toString('latin1', at, at + 7));
+  expect([mode, uid, gid, time].map((field = '') => Number.parseInt(field, 8))).toEqual([0o600, 0, 0, 0]);
+});
+
+it.each<[Partial<FileBundle>, string]>([
+  [
+    { files: [file('/a/b', { content: { copyOf: 'old', sha256: 'ab'.repeat(32) } })] },
+    '"old" is not an absolute, normal path that can be used on a host',
+  ],
+  [
+    { versioned: [{ folder: '/ssl', version: 'v1', mode: 0o700, files: [file('/a/b')] }] },
+    '"/a/b" does not lie in /ssl',
+  ],
+])('a refusal names the value and its fault (%#)', async (bundle, message) => {
+  await expect(buildBundleStream({ ...empty, ...bundle })).rejects.toMatchObject({ message });
+});
+
+it('a bundle without files is unpacked in its first folder, or in that of its backups', () => {
+  const backup = { ...empty, backupFolder: '/backup' };
+  const folders = ['/a', '/b'].map((path) => ({ path, mode: 0o700 }));
+  expect([{ ...backup, folders }, backup].map(getUnpackFolder)).toEqual(['/a', '/backup']);
 });

@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { WizardError } from '../../src/base/errors.ts';
@@ -68,4 +69,38 @@ it('a command ends with the error of the receiver of its output, which gets no m
   for (const chunk of ['one', 'two']) stdout.emit('data', Buffer.from(chunk));
   expect(await failed).toBe(full);
   expect([onData.mock.calls, stop.mock.calls.length, vi.getTimerCount()]).toEqual([[[Buffer.from('one')]], 1, 0]);
+});
+
+it('a command is stopped by an interruption', async () => {
+  const controller = new AbortController();
+  const { stop, failed } = await run({ signal: controller.signal });
+  controller.abort();
+  expect(stop).toHaveBeenCalledOnce();
+  expect((await failed).code).toBe('interrupted');
+});
+
+it('a command ends with the error of its input', async () => {
+  const unreadable = new Error('unreadable');
+  async function* input() {
+    yield Buffer.from('first');
+    throw unreadable;
+  }
+  expect(await (await run({ input })).failed).toBe(unreadable);
+});
+
+it('a command that ends leaves no timer, listener or open input behind', async () => {
+  const { signal } = new AbortController();
+  let isOpen = true;
+  async function* input() {
+    try {
+      for (;;) yield Buffer.alloc(65_536);
+    } finally {
+      isOpen = false;
+    }
+  }
+  const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
+  const ended = new Promise<{ code: number }>((resolve) => setImmediate(resolve, { code: 0 }));
+  await runCommand('pi1', { signal, input }, async () => ({ stdin, stdout, stderr, ended, stop: () => undefined }));
+  await new Promise(setImmediate);
+  expect([vi.getTimerCount(), getEventListeners(signal, 'abort'), isOpen]).toEqual([0, [], false]);
 });

@@ -1,5 +1,6 @@
-import { type AddressInfo, createServer } from 'node:net';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { getEventListeners } from 'node:events';
+import { type AddressInfo, createServer, Socket } from 'node:net';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { classifyDialFailure, dialDirectly, toDialError } from '../../src/hosts/dial.ts';
 import { DialError } from '../../src/hosts/transport.ts';
 
@@ -47,6 +48,41 @@ describe('dialDirectly', () => {
     controller.abort();
     for (const each of [dialling, dial(controller.signal)])
       await expect(each).rejects.toMatchObject({ reason: 'closed', message: 'interrupted' });
+  });
+});
+
+describe('dialDirectly with a fake socket that sends nothing', () => {
+  let socket: Socket;
+  beforeEach(() => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    vi.spyOn(Socket.prototype, 'connect').mockImplementationOnce(function (this: Socket) {
+      socket = this;
+      return this;
+    });
+  });
+  afterEach(() => {
+    vi.useRealTimers();
+    vi.restoreAllMocks();
+  });
+
+  it.each([
+    ['127.0.0.1', 'nothing', 'timeout'],
+    ['localhost', 'nothing', 'unresolved'],
+    ['localhost', 'lookup', 'timeout'],
+  ])('gives up %s after %s and five seconds: %s', async (host, event, reason) => {
+    const failed = dialDirectly(host, 1).catch((error: unknown) => error);
+    socket.emit(event);
+    vi.advanceTimersByTime(5000);
+    expect(socket.destroyed).toBe(true);
+    expect(await failed).toMatchObject({ name: 'DialError', reason, message: 'no answer within 5 s' });
+  });
+
+  it.each(['connect', 'error'])('leaves no timer or listener behind after "%s"', async (event) => {
+    const { signal } = new AbortController();
+    const dialled = dialDirectly('127.0.0.1', 1, { signal }).catch(() => undefined);
+    socket.emit(event, new Error('refused'));
+    await dialled;
+    expect([vi.getTimerCount(), socket.listenerCount('error'), getEventListeners(signal, 'abort')]).toEqual([0, 0, []]);
   });
 });
 

@@ -42,6 +42,18 @@ describe('measureFsync', () => {
     });
   });
 
+  it('names the folder, and quotes the last five lines', async () => {
+    await expect(measure({ code: 1, stderr: '1\n2\n3\n4\n5\n6\n' })).rejects.toMatchObject({
+      message: 'The disk under /var/lib/etcd could not be measured',
+      ...{ step: 'measure the disk', evidence: [...'23456'] },
+    });
+  });
+
+  it('takes the slowest of a hundred writes for an exception, and a single write for a measurement', async () => {
+    expect((await measure({ stderr: copied(9, ...Array<number>(99).fill(0.001)) })).p99Ms).toBe(1);
+    expect(await measure({ stdout: 'notrunc,fsync 5 1\nnotrunc 1 1\n' })).toEqual({ p50Ms: 40, p99Ms: 40, samples: 1 });
+  });
+
   it('measures as root unless the folder needs none', async () => {
     const asked: (boolean | undefined)[] = [];
     const host = answeringHost('pi1', (_, { privileged }: ExecOptions) => {

@@ -1,5 +1,5 @@
 /** What becomes of a host's answers to the script of facts. After a change: npx vitest run test/hosts/facts-answers.test.ts -u */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { FactQuestions } from '../../src/base/facts.ts';
 import { inspectHost } from '../../src/hosts/facts.ts';
 import { parseFactReport } from '../../src/hosts/facts-lines.ts';
@@ -89,4 +89,32 @@ it('finds the last report in a noisy answer', () => {
     ],
     complete: true,
   });
+});
+
+it.each([
+  ['sudo', 'auto'],
+  ['none', 'plain'],
+])(
+  'a host with the privilege %s is asked in the mode %s, and its last five lines are quoted',
+  async (privilege, mode) => {
+    const asked: unknown[] = [];
+    const host = answeringHost('pi1', (_script, { args, input, label, timeoutMs }) => {
+      asked.push(args?.[1], String(input), label, timeoutMs);
+      return { stderr: '1\n2\n3\n \n4\n5\n6\n' };
+    });
+    const failed = inspectHost(Object.assign(host, { privilege }), { files: ['/a', '/k'], secrets: ['/k'] });
+    await expect(failed).rejects.toMatchObject({ step: 'gather facts', evidence: [...'23456'] });
+    expect(asked).toEqual([mode, 'files\t/a\nsecrets\t/k\nend\t\n', 'gather facts', 30_000]);
+  },
+);
+
+it('the clock of a slow host is compared with the middle of the wait, and is as uncertain as half of it', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: 1_700_000_000_000 });
+  onTestFinished(() => void vi.useRealTimers());
+  const host = answeringHost('pi1', (_script, { onLine }) => {
+    vi.advanceTimersByTime(600);
+    onLine?.(clock(0), 'stdout');
+    return { stdout: `\n${clock(0)}\n${look('root', 'uid=0(root)')}\n${facts('pi1')}` };
+  });
+  expect((await inspectHost(host, {})).facts.clock).toEqual({ skewMs: 300, errorMs: 300 });
 });

@@ -1,5 +1,5 @@
 /** Which host keys are trusted, by files of this machine. After a change: npx vitest run test/hosts/host-keys.test.ts -u */
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { WizardError } from '../../src/base/errors.ts';
@@ -7,6 +7,7 @@ import { HostKeys } from '../../src/hosts/host-keys.ts';
 import { Prompter } from '../../src/hosts/prompter.ts';
 import type { SshTarget } from '../../src/hosts/ssh-target.ts';
 import { createFolder } from '../create-folder.ts';
+import { fakeDisk } from '../state/fake-disk.ts';
 import { targetOf } from './target.ts';
 
 const folder = createFolder();
@@ -122,6 +123,36 @@ describe('a host key', () => {
     expect(readFileSync(own, 'utf8')).toBe(`half a li\n${line('pi1.home', mine)}${line('[pi1.home]:2222', other)}`);
   });
 
+  it('is flushed to a file that is made private, after its last line', async () => {
+    const { keys, target, own } = prepare({});
+    await keys.record(target, mine);
+    chmodSync(own, 0o644);
+    const { calls, countOpen } = await fakeDisk();
+    await keys.record(target, other);
+    expect([calls.at(-1), countOpen()]).toEqual(['sync', 0]);
+    expect([own, join(own, '..')].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o700]);
+    expect(readFileSync(own, 'utf8')).toBe(line('pi1.home', mine) + line('pi1.home', other));
+  });
+
+  it.each([1, 2])('is reported as not recorded if step %d of writing fails', async (step) => {
+    const { keys, target, own } = prepare({});
+    await fakeDisk(step);
+    await expect(keys.record(target, mine)).rejects.toMatchObject({
+      ...{ message: 'The host key of pi1 cannot be recorded.', why: `${own}: no space left` },
+      next: [`Make the file writable: ls -l ${own}`],
+    });
+  });
+
+  it('is refused with the name of the host, and of the file that will have its accepted key', async () => {
+    const { keys, target, own } = prepare({ acceptNew: true });
+    await keys.verify(target, mine);
+    await expect(keys.verify(target, other)).rejects.toMatchObject({
+      host: 'pi1',
+      next: expect.arrayContaining([`ssh-keygen -R pi1.home -f ${own}`]),
+    });
+    await expect(keys.verify({ ...target, revokedKeysFile: own }, mine)).rejects.toMatchObject({ host: 'pi1' });
+  });
+
   it('is requested in the types that are known first', async () => {
     const { keys, target } = prepare({ known: line('pi1.home', rsa, 'ssh-rsa') });
     expect((await keys.algorithms(target)).slice(0, 3)).toEqual(['rsa-sha2-512', 'rsa-sha2-256', 'ssh-ed25519']);
@@ -130,7 +161,10 @@ describe('a host key', () => {
   it('is not judged while known_hosts cannot be read, nor lost without a word', async () => {
     const { keys, target, home, own } = prepare({});
     mkdirSync(join(home, 'known_hosts'));
-    await expect(keys.verify(target, mine)).rejects.toMatchObject({ code: 'state' });
+    await expect(keys.verify(target, mine)).rejects.toMatchObject({
+      ...{ code: 'state', message: `The known host keys in ${home}/known_hosts cannot be read.` },
+      ...{ why: expect.stringMatching(/^EISDIR/), next: [`ls -l ${home}/known_hosts`] },
+    });
     writeFileSync(join(own, '..'), 'a file in the place of the folder');
     await expect(keys.record(target, mine)).rejects.toMatchObject({ code: 'state', host: target.host });
   });

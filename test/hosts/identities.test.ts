@@ -5,10 +5,10 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import ssh2, { type ParsedKey } from 'ssh2';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Identities } from '../../src/hosts/identities.ts';
 import { Prompter } from '../../src/hosts/prompter.ts';
-import type { SshTarget } from '../../src/hosts/ssh-target.ts';
+import { type SshTarget, WINDOWS_AGENT } from '../../src/hosts/ssh-target.ts';
 import { createFolder } from '../create-folder.ts';
 import { targetOf } from './target.ts';
 
@@ -145,4 +145,31 @@ it('a default key that cannot be read is noted', async () => {
     labels: [],
     notes: [expect.stringMatching(/^folder: EISDIR/)],
   });
+});
+
+it('a key of the profile that cannot be used is named with its host', async () => {
+  const path = join(folder, 'broken');
+  await expect(list(['broken'], {}, 'profile')).rejects.toMatchObject({
+    ...{ message: `The key file ${path} of pi1 cannot be used.`, host: 'pi1' },
+    why: 'not a key that can be used here (Unsupported key format)',
+    next: [expect.any(String), `ls -l ${path}`],
+  });
+});
+
+it.each([
+  ['/agent', 'ENOENT', ['SSH agent /agent: no way']],
+  ['/agent', undefined, ['SSH agent /agent: it does not answer']],
+  [WINDOWS_AGENT, 'EACCES', [`SSH agent ${WINDOWS_AGENT}: no way`]],
+  // Windows has that service switched off unless the user wants it.
+  [WINDOWS_AGENT, 'ENOENT', []],
+])('a fake agent at %s that fails with %s is noted as %j', async (socket, code, notes) => {
+  const getIdentities = (answer: (error: Error) => void) =>
+    code === undefined ? vi.advanceTimersByTime(5000) : answer(Object.assign(new Error('no way'), { code }));
+  const spy = vi.spyOn(ssh2, 'createAgent').mockReturnValue({ getIdentities } as never);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => {
+    spy.mockRestore();
+    vi.useRealTimers();
+  });
+  expect([(await list([], { agent: socket })).notes, vi.getTimerCount()]).toEqual([notes, 0]);
 });

@@ -61,7 +61,9 @@ describe('a lock', () => {
     await expect(prepare(HELD).take()).rejects.toMatchObject({
       code: 'locked',
       host: 'pi1',
-      why: expect.stringMatching(/ann on desk, for the cluster other, .*refreshed .* ago/),
+      message: 'pi1 is being worked on by another run',
+      why: 'The lock is held by ann on desk, for the cluster other, and was last refreshed 90 s ago.',
+      next: ['Wait for that run to end. If it is gone, its lock counts as stale after 10 min.'],
     });
   });
 
@@ -72,7 +74,9 @@ describe('a lock', () => {
     expect(asked).toEqual(['take', 'take run-7']);
     expect(lock.note).toMatch(/took over the lock of ann on desk.*: that run has ended without releasing it/);
     await expect(prepare(HELD, stale).take((run) => run === 'run-8')).rejects.toMatchObject({ code: 'locked' });
-    expect((await prepare(stale).take()).note).toMatch(/it was not refreshed for/);
+    expect((await prepare(stale).take()).note).toBe(
+      'pi1: took over the lock of ann on desk, for the cluster other: it was not refreshed for 90 s.',
+    );
   });
 
   it('is lost to another run that took it over', async () => {
@@ -86,6 +90,38 @@ describe('a lock', () => {
       code: 'remote',
       why: 'Read-only file system',
       evidence: ['one', 'Read-only file system'],
+    });
+  });
+});
+
+describe('a lock with a path and a run of its own', () => {
+  const { signal } = new AbortController();
+  const OPTIONS = { cluster: 'homelab', owner: 'pat', run: 'run-1', staleAfterMs: 3_600_000, path: '/lock', signal };
+
+  it('sends who holds it, guards commands with that run, and is released even after an interruption', async () => {
+    const sent: unknown[][] = [];
+    const host = answeringHost('pi1', (_, options) => {
+      sent.push([options.args?.join(' '), options.signal === signal, String(options.input).split('\n').slice(-5)]);
+      return {};
+    });
+    const { transport, release } = await takeLock(Object.assign(host, { label: 'pat@pi1' }), OPTIONS);
+    await transport.exec('true', { args: ['own'], input: Buffer.from('data') });
+    await release();
+    const fields = [expect.stringMatching(/homelab$/), 'pat', 'run-1', '3600', ''];
+    expect(sent).toEqual([
+      ['take /lock', true, fields],
+      ['/lock run-1 own', false, ['data']],
+      ['release /lock', false, fields],
+    ]);
+    expect([transport.host, transport.label]).toEqual(['pi1', 'pat@pi1']);
+  });
+
+  it('reports the last five lines of a release that fails', async () => {
+    const host = answeringHost('pi1', (_, { args }) =>
+      args?.[0] === 'take' ? {} : { code: 1, stderr: '1\n2\n3\n4\n5\n6\n' },
+    );
+    await expect((await takeLock(host, OPTIONS)).release()).rejects.toMatchObject({
+      ...{ message: 'The lock /lock cannot be written', step: 'release the lock', evidence: [...'23456'] },
     });
   });
 });

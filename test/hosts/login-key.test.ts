@@ -1,5 +1,5 @@
 /** The SSH key that the wizard makes for users who have none. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
@@ -18,6 +18,8 @@ test('is made again if it cannot be read, as some keys that ssh2 generates', asy
   expect(ssh2.utils.parseKey(readFileSync(path))).not.toBeInstanceOf(Error);
   expect(publicKey).toMatch(/^ssh-ed25519 \S+ pi@etcd-wizard$/);
   expect(await readPublicKey(readFileSync(path, 'utf8'), 'pi@etcd-wizard')).toBe(publicKey);
+  expect([path, readFileSync(`${path}.pub`, 'utf8')]).toEqual([join(home, '.ssh/id_ed25519'), `${publicKey}\n`]);
+  expect([path, join(home, '.ssh')].map((each) => statSync(each).mode & 0o777)).toEqual([0o600, 0o700]);
   await expect(readPublicKey('broken', '')).rejects.toThrow('Unsupported key format');
 });
 
@@ -29,7 +31,8 @@ test('is put on a host, or the host’s first word is told', async () => {
       new AbortController().signal,
     );
   await expect(allow({})).resolves.toBeUndefined();
-  await expect(allow({ code: 1, stderr: 'No space left on device\nmore\n' })).rejects.toMatchObject({
+  await expect(allow({ code: 1, stderr: '\nNo space left on device\nmore\n' })).rejects.toMatchObject({
+    message: 'Your SSH key could not be put on pi1.',
     code: 'state',
     host: 'pi1',
     why: 'No space left on device',

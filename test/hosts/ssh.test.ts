@@ -122,7 +122,7 @@ describe('commands', () => {
     running[0]?.lose();
     const why = 'The host has stopped answering. Whether the command there was completed is unknown.';
     for (const error of [await first, await exec()])
-      expect(error).toMatchObject({ code: 'connect', step: 'facts', why });
+      expect(error).toMatchObject({ code: 'connect', host: 'pi1', step: 'facts', why });
     await transport.close();
     expect(calls).toEqual(['started at 0', 'released']);
   });
@@ -189,4 +189,59 @@ it.each([
   await vi.advanceTimersByTimeAsync(5000);
   await closed;
   expect(calls).toEqual(expected);
+});
+
+describe('sudo on two hosts', () => {
+  function prepare(sudoPassword?: string) {
+    const asked: string[] = [];
+    const secret = async ({ id, prompt }: { id: string; prompt: string }) => {
+      asked.push(`${id}: ${prompt}`);
+      return 'typed';
+    };
+    const prompter = new Prompter({ secret, acceptHostKey: async () => false });
+    const begin = (host: string) => {
+      const connection = new FakeConnection();
+      const target = { ...targetOf(`${host}.lan`), host };
+      const transport = new SshTransport(connection, target, { prompter, sudoPassword, onClose: async () => {} });
+      transport.privilege = 'sudo-password';
+      const result = transport.exec('true', { privileged: true }).catch(explain);
+      return { running: connection.running, label: transport.label, result };
+    };
+    return { asked, prompter, begin };
+  }
+
+  it('asks for the second one after the first has accepted its password, and offers that', async () => {
+    const { asked, begin } = prepare();
+    const [first] = ['pi1', 'pi2'].map(begin);
+    await settle();
+    first?.running[0]?.end(PASSWORD_RIGHT);
+    await settle();
+    expect(asked).toEqual([
+      'sudo-password:pat@pi1.lan:22: sudo password of pat on pi1',
+      'sudo-password:pat@pi2.lan:22: sudo password of pat on pi2 (Enter: the same as on pi1)',
+    ]);
+  });
+
+  it.each([
+    [undefined, ['of the login\n']],
+    ['given', ['given\n', 'given\n']],
+  ])('with the password %s checks %j first', async (given, inputs) => {
+    const { asked, prompter, begin } = prepare(given);
+    prompter.rememberAccepted('ssh-password:pat@pi1.lan:22', 'ssh pat', 'pi1', 'of the login');
+    const hosts = ['pi1', 'pi2'].map(begin);
+    await settle();
+    expect(await Promise.all(hosts.flatMap(({ running }) => running.map(({ input }) => input)))).toEqual(inputs);
+    expect(asked).toEqual([]);
+  });
+
+  it('names the account that is refused, and a command to try it', async () => {
+    const { running, label, result } = prepare().begin('pi1');
+    await settle();
+    running[0]?.end(1);
+    expect(await result).toMatchObject({
+      ...{ host: 'pi1', what: expect.stringMatching(/\bpat\b/) },
+      next: expect.arrayContaining([expect.stringContaining('ssh -t -p 22 pat@pi1.lan sudo true')]),
+    });
+    expect(label).toBe('pat@pi1.lan:22');
+  });
 });
