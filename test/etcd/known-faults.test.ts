@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { renderReleasesTable } from '../../src/etcd/docs.ts';
 import { findKnownFaults, listFaultyReleases, rateRelease } from '../../src/etcd/known-faults.ts';
 import { KNOWN_FAULTS } from '../../src/etcd/known-faults-table.ts';
+import { rateForNewCluster } from '../../src/etcd/new-cluster-release.ts';
 import { LATEST_RELEASES } from '../../src/etcd/next-releases.ts';
 
 const idsOf = (version: string, situation = {}): string[] => findKnownFaults(version, situation).map(({ id }) => id);
@@ -94,4 +95,10 @@ it('the table in the documentation has each fault below its severity', () => {
   expect(table).toContain(
     '| **Data lost, damaged or different between members** | | | |\n| 3.5.0 to 3.5.2 | Killed under load, members can lose changes. | 3.5.3 | [13766](https://github.com/etcd-io/etcd/issues/13766) |',
   );
+});
+
+it('a new cluster of one member is warned of the faults that only such clusters have', () => {
+  const has = (members: number) =>
+    rateForNewCluster('3.5.4', members).faults.some(({ id }) => id === 'lost-write-of-one');
+  expect([1, 2].map(has)).toEqual([true, false]);
 });

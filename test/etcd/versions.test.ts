@@ -59,3 +59,7 @@ it.each([
   ['experimental-initial-corrupt-check', { 'feature-gates': 'InitialCorruptCheck=true,Other=true' }, 'feature-gates'],
   ['experimental-initial-corrupt-check', { 'feature-gates': 'Other=true' }, undefined],
 ])('--%s beside %j is set a second time by %s', (flag, others, name) => expect(findOtherName(flag, others)).toBe(name));
+
+it('versions that differ in their major number are too far apart', () => {
+  expect(compareMembers(['3.6.0', '4.6.0'])).toBe('too-far');
+});

@@ -1,0 +1,36 @@
+/** The way from a certificate to its CA. */
+import { expect, it } from 'vitest';
+import type { CertificateInfo } from '../../src/pki/types.ts';
+import { chainsTo, findNearestCa } from '../../src/plan/leaves.ts';
+import { describeCa, joinPem } from '../../src/plan/rotation.ts';
+import { fakeCa, inspect } from './fixtures.ts';
+
+const ca = (name: string) => inspect(fakeCa('client', name));
+const below = (name: string, issuer: string, isCa = true): CertificateInfo => ({
+  ...ca(name),
+  issuer: ca(issuer).subject,
+  authorityKeyId: ca(issuer).subjectKeyId,
+  isCa,
+});
+const root = ca('root');
+
+it.each([
+  ['two CAs between them, in any order', [below('b', 'root'), below('a', 'b')], true],
+  ['an issuer that is no CA', [below('a', 'root', false)], false],
+  ['a CA that has not signed it', [below('b', 'root')], false],
+  ['CAs that signed each other', [below('a', 'b'), below('b', 'a')], false],
+])('only CAs that signed lead from a certificate to the trusted one: %s', (_, sent, expected) => {
+  const leaf = below('leaf', 'a', false);
+  expect(chainsTo(leaf, root, sent)).toBe(expected);
+  expect(findNearestCa(leaf, [root], sent)).toBe(expected ? root : undefined);
+});
+
+it('a lost CA leaves no empty line among the trusted ones', () => expect(joinPem(['', 'a\n\n', 'a'])).toBe('a\n'));
+
+it('the CA that signs in a phase brings its own chain', () => {
+  const client = { from: { certificatePem: 'old' }, to: { certificatePem: 'new', chainPem: 'above' } };
+  const chains = (['trust', 'certificates'] as const).map(
+    (phase) => describeCa({ phase, since: 0, cas: { client } }, 'client')?.chainPem,
+  );
+  expect(chains).toEqual([undefined, 'above']);
+});
