@@ -1,7 +1,8 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { chooseLanguage, loadCatalogue } from '../../src/base/choose-language.ts';
 import { formatCount } from '../../src/base/format.ts';
 import { getLanguage, getLocale, setLanguage, speakMeanwhile, t } from '../../src/base/language.ts';
+import { pretendPlatform } from '../setup/platform.ts';
 
 afterEach(() => setLanguage('en'));
 
@@ -94,4 +95,13 @@ it.each([
 
 it('English needs no catalogue', async () => {
   expect(await loadCatalogue('en')).toBeUndefined();
+});
+
+it('without variables only Windows has a language, that of the system', () => {
+  const spy = vi.spyOn(Intl.DateTimeFormat.prototype, 'resolvedOptions').mockReturnValue({ locale: 'fr-FR' } as never);
+  onTestFinished(() => spy.mockRestore());
+  const choose = () => chooseLanguage({ argv: [], environment: {}, isUnicodeTerminal: true });
+  expect(choose()).toBe('en');
+  pretendPlatform('win32');
+  expect(choose()).toBe('fr');
 });

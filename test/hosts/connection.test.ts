@@ -1,5 +1,7 @@
 /** What a connection does at each event of a fake SSH client, on a fake socket. */
+
 import { EventEmitter } from 'node:events';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import ssh2, { type ConnectConfig } from 'ssh2';
@@ -103,7 +105,7 @@ it.each<[string, (client: FakeClient) => unknown, object]>([
   ],
 ])('a connection is destroyed if the host %s', async (_title, serve, error) => {
   const { open, clients } = prepare(serve);
-  expect(await open()).toMatchObject(error);
+  expect([await open(), vi.getTimerCount()]).toMatchObject([error, 0]);
   expect(clients.map(({ isDestroyed, config }) => [isDestroyed, (config.sock as Duplex).destroyed])).toEqual([
     [true, true],
   ]);
@@ -145,4 +147,33 @@ it('what is written in one turn is sent together', async () => {
   });
   await open();
   expect(packets).toEqual(['ab', 'cd']);
+});
+
+it('a new host key is recorded before the connection is handed over, and a known one is not', async () => {
+  rmSync(knownHosts, { force: true });
+  const { open } = prepare(async (client) => {
+    await client.verify(KEY);
+    for (const event of ['handshake', 'ready']) client.emit(event);
+  });
+  for (const _ of ['new', 'known']) {
+    await open();
+    expect(readFileSync(knownHosts, 'utf8')).toBe(`pi1.lan ssh-ed25519 ${KEY.toString('base64')}\n`);
+  }
+});
+
+it('a host that falls silent after its key is given up at the handshake', async () => {
+  const { open } = prepare((client) => client.verify(KEY).then(() => vi.advanceTimersByTime(TIMEOUT_MS)));
+  expect(await open()).toMatchObject({ why: 'pi1.lan:22 stopped answering during the handshake.' });
+});
+
+it('the time that a user types does not count against the host', async () => {
+  const type = async () => {
+    vi.advanceTimersByTime(2 * TIMEOUT_MS);
+    return 'word';
+  };
+  const { open, clients } = prepare(async (client) => {
+    await client.askMethod().then(client.askMethod);
+    client.emit('ready');
+  }, type);
+  expect([await open()]).toEqual(clients);
 });

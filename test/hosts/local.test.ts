@@ -196,3 +196,17 @@ describe.each(shells())('measureFsync under $name', ({ use }) => {
     }
   });
 });
+
+it('a child process gets the usual PATH if this one has none', () => {
+  expect(buildChildEnvironment({})).toEqual({ PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' });
+});
+
+it('a step without a label that needs root is refused where there is no way to it', async () => {
+  const unprivileged = Object.assign(createLocalTransport('pi1'), { privilege: 'none' as const });
+  await expect(unprivileged.exec('true', { privileged: true })).rejects.toThrow("This step needs root's rights");
+});
+
+it('a missing sh is reported', async () => {
+  vi.stubEnv('PATH', folder);
+  await expect(transport.exec('true')).rejects.toMatchObject({ code: 'remote', message: 'sh could not be started' });
+});

@@ -29,6 +29,7 @@ it.each<[Record<string, string>, string[]]>([
   [{ '.ssh/config': 'User a\nProxyJump NONE\nProxyJump b\nProxyCommand nc' }, ['user a', 'proxycommand nc']],
   [{ '.ssh/config': 'User a\nProxyJump b\nProxyCommand nc' }, ['user a', 'proxyjump b']],
   [{ '.ssh/config': 'User a\nInclude config' }, Array(17).fill('user a')],
+  [{ '.ssh/config': 'Include *.c', '.ssh/a.c': 'User a', '.ssh/.b.c': 'User b', '.ssh/c.d': 'User c' }, ['user a']],
   [{ 'etc/config': 'Include more', 'etc/more': 'User a' }, ['user a']],
 ])('the files %j have the lines %j', (files, expected) => {
   const home = makeHome(files);
@@ -110,3 +111,19 @@ it.each([
   };
   expect(await hasKeyForSshAlone(login as ProgramLogin)).toBe(expected);
 });
+
+it.each<[Record<string, string>, hasCertificate: boolean, expected: boolean]>([
+  [{ '.ssh/id_ecdsa_sk.pub': 'ssh-ed25519 AAAA' }, false, false],
+  [{ '.ssh/id_ecdsa_sk.pub': 'sk-ecdsa AAAA' }, false, true],
+  [{ '.ssh/id_ecdsa_sk-cert.pub': '' }, false, true],
+  [{}, true, true],
+])(
+  'the files %j, with a configured certificate (%s), need the ssh program: %s',
+  async (files, hasCertificate, expected) => {
+    const login: Partial<ProgramLogin> = {
+      target: { ...targetOf('pi1'), hasCertificate },
+      environment: { HOME: makeHome(files) },
+    };
+    expect(await hasKeyForSshAlone(login as ProgramLogin)).toBe(expected);
+  },
+);

@@ -16,6 +16,7 @@ import { createCsr } from '../../src/pki/leaf.ts';
 import { readPublicKey } from '../../src/pki/private-key.ts';
 import type { Rotation } from '../../src/plan/controller-state.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
+import { readStateFiles } from '../../src/state/packed-files.ts';
 import { createFolder } from '../create-folder.ts';
 import { leafSpec, makeCertificate, rootSpec } from '../pki/certificates.ts';
 import { fakeDisk } from './fake-disk.ts';
@@ -198,4 +199,11 @@ it('a single former CA is part of the state', async () => {
   mkdirSync(at('former-ca/1'), { recursive: true });
   writeFileSync(at('former-ca/1/ca.pem'), 'old');
   expect((await state.read()).formerCas).toEqual(['old']);
+});
+
+it('a folder without files has nothing to pack', async () => {
+  await expect(readStateFiles(state.folder, 'lab')).rejects.toMatchObject({
+    ...{ code: 'bad-input', message: 'This computer has neither a CA nor records of lab to pack.' },
+    next: ['Export the profile alone:', expect.stringMatching(/ profile export lab FILE$/)],
+  });
 });

@@ -1,8 +1,10 @@
-import { expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { hideSecrets } from '../../../src/base/secrets/hide.ts';
 import { forgetKnown, keepNamesReadable, registerSecret } from '../../../src/base/secrets/known.ts';
 
 const SECRET = `q"7 'ß/x+&Zw`;
+
+beforeEach(forgetKnown);
 
 it('hides what this run read as a secret, in every form', () => {
   const forms = [

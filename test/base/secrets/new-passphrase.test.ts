@@ -10,3 +10,8 @@ test.each(['abcdefg', 'abcabcabc', 'abcdefg ', '        '])('refuses %j and does
   expect(attempt).toThrow(/too easy to guess/);
   expect(attempt).not.toThrow(passphrase);
 });
+
+test('a passphrase that is too short is refused with the limits', () => {
+  const next = ['Take at least 8 characters, 4 of them different; several words are best.'];
+  expect(() => checkNewPassphrase('short')).toThrow(expect.objectContaining({ next }));
+});
