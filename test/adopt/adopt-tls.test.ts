@@ -4,6 +4,7 @@ import { readCluster } from '../../src/adopt/adopt.ts';
 import { nameProfile } from '../../src/adopt/build-profile.ts';
 import { AdoptionError } from '../../src/adopt/error.ts';
 import { renderHostRenewal } from '../../src/ca/vault/host-renewal.ts';
+import { createCa } from '../../src/pki/ca.ts';
 import { inspectCertificate } from '../../src/pki/certificate.ts';
 import { LOGIN_FILE } from '../../src/plan/host-renewal.ts';
 import { profileWith } from '../handoff/profile.ts';
@@ -38,13 +39,13 @@ beforeAll(async () => {
   clientPair = { [`${PKI}/client.crt`]: client.certificatePem, [`${PKI}/client.key`]: client.keyPem };
 });
 
-const service = (number: number, files: FakeHost['files'] = {}): FakeHost => ({
-  ...hostOf(number, FLAGS, 'https'),
+const service = (number: number, files: FakeHost['files'] = {}, scheme = 'https'): FakeHost => ({
+  ...hostOf(number, FLAGS, scheme),
   files: { [FLAGS['trusted-ca-file']]: authority.caPem, ...files },
 });
 
-function controlPlane(number: number, files: FakeHost['files'] = {}): FakeHost {
-  const host = service(number, { ...files, '/etc/kubernetes/manifests/kube-apiserver.yaml': 'kind: Pod' });
+function controlPlane(number: number, files: FakeHost['files'] = {}, scheme = 'https'): FakeHost {
+  const host = service(number, { ...files, '/etc/kubernetes/manifests/kube-apiserver.yaml': 'kind: Pod' }, scheme);
   const argv = Object.entries(host.flags ?? {}).map(([flag, value]) => `--${flag}=${value}`);
   const container = { command: ['etcd', ...argv], image: 'registry.k8s.io/etcd:3.5.24-0' };
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'etcd' }, spec: { containers: [container] } };
@@ -141,4 +142,21 @@ it('reads back how the hosts renew their certificates at Vault', async () => {
   );
   expect(nameProfile(file, 'lab', '/state').ca).toEqual({ source: 'vault', vault });
   expect(vaultCa).toBe('PEM');
+});
+
+it.each([
+  ['a service', service, 'ecdsa-p256'],
+  ['a static pod, as kubeadm would', controlPlane, 'ecdsa-p384'],
+])('issues a client although only members use TLS yet, with the kind of key for %s', async (_, make, keyAlgorithm) => {
+  const ca = await createCa({ commonName: 'ca', keyAlgorithm: 'ecdsa-p384', validityDays: 100, now: Date.now() });
+  const host = make(1, { [FLAGS['trusted-ca-file']]: ca.certificatePem, [`${PKI}/ca.key`]: ca.keyPem }, 'http');
+  const { options } = await startCluster({ hosts: { '10.0.0.1': host }, list: [listedOf(1)] }, '10.0.0.1');
+  expect((await readCluster(options)).client?.spec.keyAlgorithm).toBe(keyAlgorithm);
+});
+
+it('takes neither the name of a member nor that in its URL for a further name', async () => {
+  const host = service(1, { ...caKey, ...(await issueServer(['attic', 'attic.home'])) });
+  const list = [listedOf(1, { name: 'Attic', clientUrls: ['https://attic.home:2379'] }, 'https')];
+  const { options } = await startCluster({ hosts: { '10.0.0.1': host }, list, tls }, '10.0.0.1');
+  expect((await readCluster(options)).file.certificates).toBeUndefined();
 });

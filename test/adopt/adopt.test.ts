@@ -14,7 +14,12 @@ const ssh = { user: 'pi' };
 
 async function adopt(...cluster: Parameters<typeof startCluster>) {
   const { options, seen } = await startCluster(...cluster);
-  const found = await readCluster(options).finally(() => expect([...seen.open]).toEqual([]));
+  const found = await readCluster(options).finally(async () => {
+    expect([...seen.open]).toEqual([]);
+    await expect
+      .poll(() => seen.sockets.every(({ destroyed }) => destroyed), { interval: 1, timeout: 5000 })
+      .toBe(true);
+  });
   return { ...found, ...seen };
 }
 

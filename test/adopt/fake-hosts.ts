@@ -1,4 +1,5 @@
 /** Fake hosts on which etcd runs, and which note what is asked of them. */
+import type { Duplex } from 'node:stream';
 import type { AdoptOptions } from '../../src/adopt/adopt.ts';
 import { WizardError } from '../../src/base/errors.ts';
 import { encodeMessage } from '../../src/health/protobuf.ts';
@@ -95,7 +96,7 @@ export async function startCluster({ hosts, list, serving, names = {}, tls }: Fa
   }));
   const etcd = await startFakeEtcd({ memberList }, tls);
   const answering = serving ?? Object.values(hosts).map(({ address }) => `${address}:2379`);
-  const seen = { logins: [] as string[], dials: [] as string[], open: new Set<Transport>() };
+  const seen = { logins: [] as string[], dials: [] as string[], open: new Set<Transport>(), sockets: [] as Duplex[] };
   const open = (name: string, host: FakeHost): Transport => {
     const transport: Transport = {
       host: name,
@@ -110,7 +111,9 @@ export async function startCluster({ hosts, list, serving, names = {}, tls }: Fa
       dial: async (address, port) => {
         seen.dials.push(`${name} → ${address}:${port}`);
         if (!answering.includes(`${address}:${port}`)) throw new DialError('refused', 'refused');
-        return dialDirectly('127.0.0.1', etcd.port, { timeoutMs: 3000 });
+        const socket = await dialDirectly('127.0.0.1', etcd.port, { timeoutMs: 3000 });
+        seen.sockets.push(socket);
+        return socket;
       },
       close: async () => {
         await new Promise(setImmediate);

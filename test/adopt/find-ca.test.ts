@@ -218,3 +218,31 @@ it.each<Record<string, string>>([
     ],
   });
 });
+
+it('keeps the keys of separate CAs under their passphrases, and asks once for each', async () => {
+  const keyFiles = [peers, clients].map(({ keyPem }, index) => {
+    const path = join(home, `locked-${index}.pem`);
+    const options = { type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: `open ${index}` } as const;
+    writeFileSync(path, createPrivateKey(keyPem).export(options));
+    return path;
+  });
+  const passphrases = ['open 0', 'open 1'];
+  const { running, hosts } = member({ 'ca.pem': clients.certificatePem, 'peer-ca.pem': peers.certificatePem });
+  const found = await findCa([running], hosts, { ...OPTIONS, keyFiles, ask: async () => passphrases.shift() });
+  const key = found?.keys.client ?? '';
+  expect(key).toContain('BEGIN ENCRYPTED PRIVATE KEY');
+  expect(createPrivateKey({ key, passphrase: 'open 1' }).equals(createPrivateKey(clients.keyPem))).toBe(true);
+});
+
+it('takes two bundles of the same CAs in another order for one, and a CA that all members trust once', async () => {
+  const [first, second] = [clients.certificatePem, peers.certificatePem];
+  const { running, hosts } = member({ 'ca.pem': first + second, 'peer-ca.pem': second + first });
+  expect((await findCa([running, running], hosts, OPTIONS))?.trusted).toEqual({ client: first + second });
+});
+
+it('refuses TLS without a CA, also with certificates that etcd makes itself', async () => {
+  const { running, hosts } = member({});
+  const findWith = (value: string) => findCa([{ ...running, settings: { 'auto-tls': value } }], hosts, OPTIONS);
+  await expect(findWith('true')).rejects.toThrow('The members use TLS, but name no CA that they trust');
+  expect(await findWith('false')).toBeUndefined();
+});
