@@ -181,3 +181,12 @@ it.each<[string, string, object, string]>([
 ])('rewriteProfile keeps comments where %s', (_title, before, change, after) => {
   expect(rewriteProfile(HEAD + before, { ...parse(HEAD + before), ...change })).toBe(HEAD + after);
 });
+
+it('keeps the comments of the others when the first member goes and a later one changes', () => {
+  const text = rewritten(({ hosts }) => {
+    hosts.shift();
+    Object.assign(hosts[1] ?? {}, { zone: 'cellar' });
+  });
+  expect(text).toContain("  # the one in the cellar\n  - name: pi3\n    address: '10.0.11.3'\n    zone: cellar\n");
+  expect(text).toContain('# the one in the attic');
+});
