@@ -5,6 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { EndpointClient } from '../../src/health/endpoint.ts';
 import { encodeMessage } from '../../src/health/protobuf.ts';
+import { changeUsers } from '../../src/health/users.ts';
 import { answerCall, etcdServer, STATUS } from './servers.ts';
 
 type Answer = (stream: ServerHttp2Stream) => unknown;
@@ -120,4 +121,9 @@ it('lets 4 MB of a stream be under way, and closes it when its reader stops', as
   for await (const _ of client.snapshot({ idleMs: 60_000 })) break;
   await closed;
   expect(windows).toEqual([1 << 22, 1 << 22]);
+});
+
+it('reports a change of users that etcd refuses', async () => {
+  const { client } = await start(refuse);
+  await expect(changeUsers(client, { method: 'AuthEnable', request: {}, command: '' })).rejects.toThrow('100% busy');
 });

@@ -10,7 +10,7 @@ import { describeDeletion } from '../../src/wizard/profile-text.ts';
 import { describeValidity } from '../../src/wizard/questions/certificates.ts';
 import { getMessage, listReviewRows, reduce, startWizard } from '../../src/wizard/reducer.ts';
 import { changeSettings, openSettings } from '../../src/wizard/settings.ts';
-import type { Answers, CaFacts, HostAnswer, QuestionId } from '../../src/wizard/types.ts';
+import type { Answers, HostAnswer, QuestionId } from '../../src/wizard/types.ts';
 import { findQuestion } from '../../src/wizard/way.ts';
 import { next, play, walk } from './walk.ts';
 
@@ -79,7 +79,8 @@ it('leaves typed numbers as they are if one is no choice', () => {
 });
 
 it('takes a PKCS#12 file for a bundle only if the key was seen in it', () => {
-  const isBundle = (keyFile?: string) => isCaBundle({ caFile: '/ca.p12', caSeen: { keyFile } as CaFacts });
+  const isBundle = (keyFile?: string) =>
+    isCaBundle({ caFile: '/ca.p12', caSeen: { name: 'ca', selfSigned: true, mayHaveBelow: true, keyFile } });
   expect([isBundle('/ca.p12'), isBundle()]).toEqual([true, false]);
 });
 
