@@ -92,8 +92,11 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
   const checks: string[] = [];
   if (key) checks.push(t`The key in ${formatFileName(keyFile ?? certFile)} belongs to ${formatCertificateName(ca)}.`);
   const ordered = orderChain(ca, [...candidates, ...(above?.certificates ?? [])], options.now);
+  // A CA that was renewed with its key has several certificates.
+  const isSameCa = ({ info, rawSubject }: Certificate) =>
+    info.publicKey === ca.info.publicKey && rawSubject.equals(ca.rawSubject);
   const unrelated = removeDuplicates(candidates).filter(
-    (each) => each.info.isCa && each.info.fingerprint !== ca.info.fingerprint && !ordered.chain.includes(each),
+    (each) => each.info.isCa && !isSameCa(each) && !ordered.chain.includes(each),
   );
   if (unrelated.length > 0)
     findings.push(

@@ -105,6 +105,12 @@ const CASES: Readonly<Record<string, Setting>> = {
   'a CA and its renewed certificate, for less than a year': {
     existing: { ...HOME, certFile: write('renewed.crt', (await renew(30)).pem + (await renew(365.2)).pem) },
   },
+  'a CA, one with its name, and one with its key': {
+    existing: {
+      ...HOME,
+      certFile: write('alike.crt', home.pem + (await ca('home')).pem + (await renew(30, ORGANIZATION)).pem),
+    },
+  },
   'a CA for just over a year': { existing: { certFile: write('year.crt', (await renew(365.3)).pem) } },
   'a CA without a common name': { existing: { certFile: write('org.crt', (await renew(4000, ORGANIZATION)).pem) } },
   'a CA without any name': { existing: { certFile: write('none.crt', (await renew(4000, toDer(sequence()))).pem) } },
