@@ -87,6 +87,7 @@ describe('the own CA of a cluster', () => {
     await expect(own.open()).rejects.toMatchObject({
       code: 'state',
       message: expect.stringContaining(state.cas.path('client', 'key')),
+      why: expect.stringMatching(/^\S.*\.$/),
     });
   });
 });

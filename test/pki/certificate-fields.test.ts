@@ -153,6 +153,7 @@ it.each([
   ['*.home', 'pi1.home', true],
   ['pi1.home', 'pi1.home.lan', false],
   ['*.home', '*.home.', false],
+  ['*.home', '*.home', true],
   ['pi1.*', 'pi1.*', true],
   ['pi1.*', 'pi1.*.', false],
   ['*.*', 'pi1.*', false],

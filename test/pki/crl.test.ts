@@ -68,3 +68,9 @@ describe('writeCrl', () => {
     for (const integer of ['02017f17', '0202008017', '020300f1ab17']) expect(integers).toContain(integer);
   });
 });
+
+it('of a very long list the first 10000 serial numbers are read', () => {
+  const revoked = Array.from({ length: 10_001 }, (_, index) => ({ serial: (0x1000 + index).toString(16), at: 0 }));
+  const serials = parseCrl(writeCrl('Home CA', revoked))?.serials;
+  expect([serials?.length, serials?.[0]]).toEqual([10_000, '1000']);
+});

@@ -1,9 +1,11 @@
 /** Runs in which several hosts log in, or one logs in several times. */
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { mergeFindings } from '../../../src/ca/vault/findings.ts';
 import { listIdentities } from '../../../src/ca/vault/identity.ts';
 import { Logins } from '../../../src/ca/vault/logins.ts';
 import { getVaultSettings } from '../../../src/ca/vault/prepare/parts.ts';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
+import { stop } from '../../../src/plan/finding.ts';
 import { createFolder } from '../../create-folder.ts';
 import { caExtensions, DAY, leafSpec, makeCertificate, NOW } from '../../pki/certificates.ts';
 import { CA, type Replies, type Reply, ROLE, signBy } from './canned-vault.ts';
@@ -53,14 +55,23 @@ it.each<[string, Settings, Record<string, string>, string[]]>([
   );
 });
 
+it('findings of different kinds are not merged, even with one reason', () => {
+  const findings = ['a', 'b'].map((id) => stop(id, [id], { what: 'It failed.', why: 'Why.', remedy: [] }));
+  expect(mergeFindings(findings)).toEqual(findings);
+});
+
 describe('Logins', () => {
-  function create(answer: () => Promise<string | undefined> = async () => SECRET, settings: Settings = USERPASS) {
+  function create(
+    answer: () => Promise<string | undefined> = async () => SECRET,
+    settings: Settings = USERPASS,
+    namespace?: string,
+  ) {
     const asked: string[] = [];
     const secret = ({ id, retry }: { id: string; retry: boolean }) => {
       asked.push(`${id}${retry ? 'again' : ''}`.trim());
       return answer();
     };
-    const logins = new Logins(vault.connect(), {
+    const logins = new Logins(vault.connect(namespace), {
       ...{ profile: 'homelab', origin: 'VAULT', given: undefined, environment: { HOME: home } },
       interaction: { secret },
     });
@@ -83,6 +94,16 @@ describe('Logins', () => {
     });
     expect(await logins.getSecret(first)).toBe(SECRET);
     expect(asked).toEqual([ID, `${ID} again`, `${ID} again`, ID]);
+  });
+
+  it('names the namespace in the commands after a refusal', async () => {
+    vault.reset({ [LOGIN1]: WRONG, [LOGIN2]: { status: 404, errors: [] } });
+    const { logins, first, second } = create(undefined, undefined, 'team');
+    const commands = [first, second].map((each) => logins.open(each).catch(({ next }) => next.at(-1)));
+    expect(await Promise.all(commands)).toEqual([
+      'vault write -namespace=team auth/userpass/users/etcd-pi1 password=-',
+      'vault auth list -namespace=team',
+    ]);
   });
 
   it('shows no second prompt after an unanswered one', async () => {
@@ -217,11 +238,22 @@ describe('a source for two hosts', () => {
     expect(listSeen('revoke-self')).toHaveLength(count);
   });
 
+  it('logs in anew for a token that has expired, but not for a missing right', async () => {
+    const expired = { status: 403, errors: ['permission denied'] };
+    const { issue } = await open({
+      'pki/sign/pi1': [expired, signBy()],
+      'pki/sign/pi2': { status: 403, errors: ['1 error occurred:\n\t* permission denied'] },
+    });
+    expect(await issue([PI1])).toHaveLength(1);
+    await expect(issue([PI2])).rejects.toMatchObject({ kind: 'permission' });
+    expect(listSeen('/login/')).toEqual([LOGIN1, LOGIN1, LOGIN2].map((path) => `POST ${path}: 200`));
+  });
+
   it('revokes its tokens after an interruption too', async () => {
-    const stop = new AbortController();
-    const { inspect, source } = await open({}, {}, { signal: stop.signal });
+    const controller = new AbortController();
+    const { inspect, source } = await open({}, {}, { signal: controller.signal });
     await inspect();
-    stop.abort();
+    controller.abort();
     await source.close();
     expect(listSeen('revoke-self')).toHaveLength(2);
   });

@@ -17,10 +17,12 @@ const plan = (settings: Parameters<typeof profileFor>[1]) =>
       { hosts: [{ name: 'pi1', address: '10.0.11.1', dnsNames: ['etcd.home'] }] },
     ),
   );
-const APPROLES = plan({ auth: 'approle', roleId: 'id-{host}', authMount: 'of-{host}' });
-const USERS = plan({ auth: 'userpass', username: 'etcd' });
+const listSteps = () => [
+  ...plan({ auth: 'approle', roleId: 'id-{host}', authMount: 'of-{host}' }),
+  ...plan({ auth: 'userpass', username: 'etcd' }),
+];
 function findStep(id: string): PrepareStep {
-  const step = [...APPROLES, ...USERS].find((each) => each.id === id);
+  const step = listSteps().find((each) => each.id === id);
   if (step === undefined) throw new Error(`No step ${id}`);
   return step;
 }
@@ -28,7 +30,7 @@ const showRequest = ({ method, path, body }: ApiRequest) =>
   `${method} ${path}${body === undefined ? '' : ` ${JSON.stringify(body)}`}`;
 
 it('each step shows the commands that equal its requests, and names the rights for them', async () => {
-  const steps = [...APPROLES, ...USERS.filter(({ id }) => APPROLES.every((each) => each.id !== id))];
+  const steps = [...new Map(listSteps().map((step) => [step.id, step])).values()];
   const lines = steps.flatMap((step) => [
     `=== ${step.id}`,
     ...formatStep({ step }),
