@@ -1,7 +1,9 @@
 /** The numbered menu: navigation, errors and leaving it. */
+import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { type Menu, type MenuEntry, runHealthPrompt, runMenu } from '../../src/frontends/plain/menu.ts';
+import { createPrompter } from '../../src/frontends/plain/prompter.ts';
 import { livingSource } from '../terminal/fixtures/health.ts';
 import { scripted } from './scripted.ts';
 
@@ -119,4 +121,42 @@ it('the health prompt polls on Enter, shows a named member, opens the doctor on 
     /^pi2$[\s\S]*leader: every write goes through it[\s\S]*cluster id +cdf818194e3a8c32/m,
   );
   expect(transcript).toContain('There is no member pi9.');
+});
+
+it.each([
+  [[], false],
+  [['1'], true],
+  [['2'], true],
+])('a menu whose input ends after %j reports whether anything was chosen', async (answers, expected) => {
+  const input = new PassThrough().end(answers.map((each) => `${each}\n`).join(''));
+  const streams = { stdin: input, stderr: new PassThrough(), signal: new AbortController().signal };
+  const prompter = createPrompter({ ...streams, environment: {}, interactive: false } as never);
+  const inner: Menu = { title: 'lab', entries: () => [{ label: 'health' }] };
+  const entries = () => [{ label: 'new' }, { label: 'lab', menu: inner }];
+  expect(await runMenu(prompter, { title: 'What next?', entries })).toBe(expected);
+});
+
+it('a menu shows its title and entries again after a choice, but not after a mistake', async () => {
+  expect((await walk(['x', '2', '<', 'q'])).transcript).toMatchInlineSnapshot(`
+    "
+    What next?
+      1. new
+      2. homelab - 3 hosts
+      3. quit
+    Number [1]: x
+    ✗ Type the number or the name of a line, or Enter for the one in [ ]. < goes back, Ctrl-C leaves.
+    Number [1]: 2
+
+    homelab
+      1. health
+      2. replay
+      3. back
+    Number [1]: <
+
+    What next?
+      1. new
+      2. homelab - 3 hosts
+      3. quit
+    Number [1]: q"
+  `);
 });

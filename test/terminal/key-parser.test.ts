@@ -60,3 +60,24 @@ test('KeyParser drops an escape sequence that does not end', () => {
   for (let count = 0; count < 100; count++) parser.push(count === 0 ? '\x1b]' : 'x'.repeat(100));
   expect(words(parser.push('\x1b[A'))).toContain('up');
 });
+
+test.each([
+  ['a', false],
+  ['\x1b', true],
+  ['\x1b[1', true],
+  ['\x1b[200~\x1b', false],
+])('KeyParser waits for the rest of %j: %s', (chunk, expected) => {
+  const parser = new KeyParser();
+  parser.push(chunk);
+  expect(parser.waiting).toBe(expected);
+  parser.flush();
+  expect(parser.waiting).toBe(false);
+});
+
+test.each([
+  [['\x1b\x1b[A'], 'escape up'],
+  [['\x1b\x1b[', 'A'], 'escape up'],
+  [['\x1b[', 'A', 'x'], 'up "x"'],
+])('KeyParser reports each key of %j once', (chunks, expected) => {
+  expect(parse(...chunks)).toBe(expected);
+});

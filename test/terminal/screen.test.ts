@@ -159,3 +159,30 @@ test('Screen removes a frame whose lines the terminal has wrapped after narrowin
   screen.draw('new');
   expect(terminal.text().join('\n').trimEnd()).toBe('shell history\nnew');
 });
+
+test.each([
+  ['five equal cells are skipped', 'a b~c1', 'a b~c2', '\x1b[5C2'],
+  ['four are written again', 'abcd1', 'abcd2', 'abcd2'],
+  ['a wide character ends the skip', 'abcde東1', 'abcde東2', '\x1b[5C東2'],
+  ['a style ends the skip', 'abcde\x1b[1m1', 'abcde\x1b[1m2', '\x1b[5C\x1b[1m2'],
+])('Screen rewrites a line from where it differs: %s', (_name, before, line, expected) => {
+  let out = '';
+  const screen = new Screen({ write: (text: string) => (out = text) }, { synchronised: false });
+  screen.draw(before);
+  screen.draw(line);
+  expect(out).toBe(`\x1b[?7l\r\x1b[1A${expected}\r\x1b[1B\x1b[?7h`);
+});
+
+test('Screen moves the cursor within a frame, also after a resize, and writes nothing after its end', () => {
+  const { terminal, screen } = start();
+  screen.draw('a\nb\nc\nd', { row: 0, column: 0 });
+  screen.draw('a\nb\nc\nd', { row: 2, column: 1 });
+  expect([terminal.row, terminal.column]).toEqual([3, 1]);
+  screen.resized();
+  screen.draw('new');
+  expect(terminal.text().join('\n').trimEnd()).toBe('shell history\nnew');
+  screen.finish(true);
+  const { written } = terminal;
+  screen.finish(true);
+  expect(terminal.written).toBe(written);
+});

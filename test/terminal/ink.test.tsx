@@ -1,0 +1,124 @@
+/** What components get from the terminal: keys, the cursor, ticks and the size of the window. */
+import { type ReactNode, useState } from 'react';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { type Capabilities, detectCapabilities } from '../../src/terminal/capabilities.ts';
+import { Text, useCursor, useKeys, useTerminal, useTicker, useWindowSize } from '../../src/terminal/ink.ts';
+import { renderApp } from '../../src/terminal/render.ts';
+import { fakeTerminal } from './fake-terminal.ts';
+
+function start(tree: ReactNode, more: Partial<Capabilities> = {}) {
+  const terminal = fakeTerminal();
+  const { stdin, stdout } = terminal;
+  const capabilities = { ...detectCapabilities({ TERM: 'xterm' }, stdin, stdout), ...more };
+  const app = renderApp(tree, { capabilities, stdin, stdout, keepLastFrame: true });
+  onTestFinished(app.close);
+  return { ...terminal, app };
+}
+const waitFor = (check: () => void) => vi.waitFor(check, { timeout: 4000, interval: 2 });
+
+/** Numbers each key by the state that the key before has left. */
+function KeyLog({ log }: { log: string[] }): ReactNode {
+  const [count, setCount] = useState(0);
+  useKeys((key) => {
+    log.push(`${count} ${'text' in key ? key.text : key.name}`);
+    setCount(count + 1);
+  });
+  return <Text>{`${count} keys`}</Text>;
+}
+
+it.each([
+  ['four characters as fast typing', ['abcd\r'], ['0 a', '1 b', '2 c', '3 d', '4 enter']],
+  ['five characters as a paste', ['abcde\r'], ['0 abcde', '1 enter']],
+  ['Esc when nothing follows', ['\x1b'], ['0 escape']],
+  ['a character that the network splits', [Buffer.of(0xc3), Buffer.of(0xb6)], ['0 ö']],
+])('delivers %s, each key to the updated screen', async (_title, chunks, expected) => {
+  const log: string[] = [];
+  const { stdin } = start(<KeyLog log={log} />);
+  await waitFor(() => expect(stdin.listenerCount('data')).toBe(1));
+  for (const chunk of chunks) stdin.write(chunk);
+  await waitFor(() => expect(log).toEqual(expected));
+});
+
+it('holds the input in raw mode while it runs, and lets go of it afterwards', async () => {
+  const { stdin, modes, app } = start(<Text>hello</Text>);
+  const unref = vi.spyOn(stdin, 'unref');
+  await waitFor(() => expect(modes).toEqual([true]));
+  app.close();
+  await waitFor(() => expect(unref).toHaveBeenCalled());
+  expect([stdin.listenerCount('data'), stdin.isPaused(), modes.at(-1)]).toEqual([0, true, false]);
+});
+
+it('delivers no key to a component that is gone', async () => {
+  const [gone, stays]: [string[], string[]] = [[], []];
+  function Once(): ReactNode {
+    const [isShown, setShown] = useState(true);
+    useKeys(() => setShown(false));
+    return isShown ? <KeyLog log={gone} /> : <Text>gone</Text>;
+  }
+  const { answer } = start([<Once key="once" />, <KeyLog key="stays" log={stays} />]);
+  await answer('0 keys', 'a');
+  await answer('gone', 'b');
+  await waitFor(() => expect([gone, stays]).toEqual([['0 a'], ['0 a', '1 b']]));
+});
+
+it('shows the cursor where a component wants it', () => {
+  function Field(): ReactNode {
+    useCursor({ row: 0, column: 3 });
+    return <Text>name</Text>;
+  }
+  expect(start(<Field />).take()).toContain('name\r\x1b[3C\x1b[?7h\x1b[?25h');
+});
+
+it('counts ticks from 0 by one, unless the ticker is off', async () => {
+  const seen = new Set<string>();
+  function Ticks(): ReactNode {
+    seen.add(`${useTicker(20)} ${useTicker(1, false)}`);
+    return null;
+  }
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { stdin } = start(<Ticks />);
+  // waitFor would move the fake clock.
+  const turn = () => new Promise((resolve) => setImmediate(resolve));
+  while (stdin.listenerCount('data') === 0) await turn();
+  vi.advanceTimersByTime(20);
+  while (seen.size < 2) await turn();
+  expect([...seen]).toEqual(['0 0', '1 0']);
+});
+
+it.each([
+  [{}, true],
+  [{ isSerial: true }, false],
+  [{ hasScreenReader: true }, false],
+])('with %j components may animate: %s', (more, expected) => {
+  const Animated = (): ReactNode => <Text>{`animates: ${useTerminal().canAnimate}`}</Text>;
+  expect(start(<Animated />, { isSerial: false, ...more }).take()).toContain(`animates: ${expected}`);
+});
+
+it.each([
+  [{ columns: 51 }, 'size 51x24'],
+  [{ rows: 13 }, 'size 80x13'],
+])('draws the whole frame again after a resize to %j', async (size, expected) => {
+  function Size(): ReactNode {
+    const { columns, rows } = useWindowSize();
+    return <Text>{`size ${columns}x${rows}`}</Text>;
+  }
+  const { stdin, stdout, answer } = start(<Size />);
+  await waitFor(() => expect(stdin.listenerCount('data')).toBe(1));
+  Object.assign(stdout, size).emit('resize');
+  await answer(expected, '');
+});
+
+it('keeps the newest frame at the end, also one that was not due yet', async () => {
+  const log: string[] = [];
+  function Late(): ReactNode {
+    const ticks = Math.min(1, useTicker(1));
+    if (ticks > 0) log.push('rendered');
+    return <Text>{ticks > 0 ? 'newest' : 'first'}</Text>;
+  }
+  const { app, take } = start(<Late />, { refreshMs: 3_600_000 });
+  await waitFor(() => expect(log.length).toBeGreaterThan(5));
+  expect(take()).not.toContain('newest');
+  app.close();
+  expect(take()).toContain('newest');
+});
