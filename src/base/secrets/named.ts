@@ -23,8 +23,11 @@ export function hideNamed(text: string, note: string): string {
     const start = findValue(text, index, index + name.length);
     if (start === undefined) continue;
     const isWhole = isSetting(text, index);
-    const [from, to] = (isWhole && measureBlock(text, index, start)) || measureValue(text, start, isWhole);
-    if (from === to || PUBLIC.test(text.slice(from, from + 80))) continue;
+    const block = isWhole ? measureBlock(text, index, start) : undefined;
+    const [from, to] = block ?? measureValue(text, start, isWhole);
+    // In a block a dash is text, not standard input.
+    const isDashed = block !== undefined && text[from] === '-';
+    if (from === to || (!isDashed && PUBLIC.test(text.slice(from, from + 80)))) continue;
     if (!isWhole && text[from - 1] === ' ' && PROSE.test(text.slice(from, from + 80))) continue;
     out += `${text.slice(at, from)}${note}`;
     at = to;
