@@ -136,3 +136,12 @@ it.each([
     'command -v vault >/dev/null || vault() { bao "$@"; }   # OpenBao’s command has another name',
   ]);
 });
+
+it('shows both policies whole where only the order of their lines differs', () => {
+  const differences = [{ field: 'policy', has: 'a\nb', wanted: 'b\na' }];
+  const lines = formatStep({
+    step: listSteps()[0] as PrepareStep,
+    state: { state: 'different', differences, commands: [] },
+  });
+  expect(lines.filter((line) => /^ {4}[-+] /.test(line))).toEqual(['    - a', '    - b', '    + b', '    + a']);
+});

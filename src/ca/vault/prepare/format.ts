@@ -54,10 +54,13 @@ const formatCommands = (commands: readonly string[]): string[] =>
 function formatDifference({ field, has, wanted }: Difference): string[] {
   if (field !== 'policy') return [t`    ${field}: is ${formatValue(has)}, would be ${formatValue(wanted)}`];
   const [old, fresh] = [has, wanted].map((text) => clean(String(text)).trimEnd().split('\n')) as [string[], string[]];
+  const [removed, added] = [old.filter((line) => !fresh.includes(line)), fresh.filter((line) => !old.includes(line))];
+  // The same lines under other paths: only the whole text shows what changes.
+  const isReordered = removed.length + added.length === 0;
   return [
     t`    changed lines:`,
-    ...old.filter((line) => !fresh.includes(line)).map((line) => `    - ${line}`),
-    ...fresh.filter((line) => !old.includes(line)).map((line) => `    + ${line}`),
+    ...(isReordered ? old : removed).map((line) => `    - ${line}`),
+    ...(isReordered ? fresh : added).map((line) => `    + ${line}`),
   ];
 }
 
