@@ -132,7 +132,7 @@ export class Login {
     const tooMany = detail !== undefined && /too many authentication/i.test(detail);
     const tried =
       this.tried.length > 0
-        ? `Tried: ${this.tried.map((each) => each.trim()).join('; ')}.`
+        ? t`Tried: ${this.tried.map((each) => each.trim()).join('; ')}.`
         : t`There was no key, agent or password to try.`;
     const accepts = this.#methods.length > 0 ? t` The host accepts: ${cleanLine(this.#methods.join(', '))}.` : '';
     const unusable = notes.length > 0 ? t` Not usable: ${notes.join('; ')}.` : '';

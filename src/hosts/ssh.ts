@@ -249,7 +249,7 @@ function createSessionError(host: string, step: string | undefined, cause: Error
     host,
     step,
     why: t`Its sshd refuses every channel (MaxSessions 0?).`,
-    next: [`On ${host}: sudo sshd -T | grep -i maxsessions`],
+    next: [t`On ${host}: sudo sshd -T | grep -i maxsessions`],
     cause,
   });
 }

@@ -135,7 +135,8 @@ class KeysWriter {
   }
 
   describeWritten(): string {
-    return t`${formatCount(this.#written.size, 'key')} of ${this.#keys.length} are back.`;
+    const [{ size }, { length }] = [this.#written, this.#keys];
+    return size === 1 ? t`1 key of ${length} is back.` : t`${formatCount(size, 'key')} of ${length} are back.`;
   }
 
   /** @returns the summary @throws WizardError `partly-applied` if some keys were not written */

@@ -113,7 +113,11 @@ export function planRevocationList(cluster: ClusterView, { layout, facts }: Host
   const change = { path, content: { kind: 'revocations' as const, revoked }, ...layout.conf };
   if (file === undefined) return [{ ...change, change: 'create' }];
   if (missing.length === 0 && present?.length === revoked.length) return [];
-  return [{ ...change, change: 'replace', reason: t`lacks ${formatCount(missing.length, 'revoked certificate')}` }];
+  const reason =
+    missing.length > 0
+      ? t`lacks ${formatCount(missing.length, 'revoked certificate')}`
+      : t`lists certificates that are not revoked`;
+  return [{ ...change, change: 'replace', reason }];
 }
 
 /** Says what becomes of clients, where running members get another list. */
@@ -133,7 +137,7 @@ export function noteRevocation(cluster: ClusterView, actions: readonly Action[])
   return [
     hosts.length > 0 &&
       warn('certificates-revoked', hosts, {
-        what: t`From now on ${formatList(hosts, t`refuses`, t`refuse`)} the revoked certificates${clients.length > 0 && t` of ${formatList(clients)}`}.`,
+        what: t`From now on ${formatList(hosts, t`refuses`, t`refuse`)} the revoked certificates${clients.length > 0 ? t` of ${formatList(clients)}` : ''}.`,
         why: t`Members are restarted one after another, because only that ends connections that are open.`,
       }),
     isKept &&

@@ -18,9 +18,10 @@ export const checkAdopted: Check = (cluster) => {
   const { profileArg, input } = cluster;
   const former = cluster.hosts.filter(isAdopted);
   if (former.length === 0) return [];
+  const running = former.filter(({ process }) => process !== undefined);
   if (isSilent(cluster))
     return stop('adopted-silent', former, {
-      what: t`${formatList(former, t`runs`, t`run`)} etcd, but no member answers this machine with a quorum.`,
+      what: t`${formatList(running, t`runs`, t`run`)} etcd, but no member answers this machine with a quorum.`,
       why: t`Adopted members are changed one at a time beside a quorum. Without an answer nothing shows that there is one.`,
       remedy: [
         t`Bring the cluster up as it was, then run the same command again. To see what is wrong:`,

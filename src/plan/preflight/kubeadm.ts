@@ -140,7 +140,7 @@ export const checkKubeadmEtcd: Check = (cluster) => {
     why: t`A Kubernetes keeps all its state in it. Nothing is created over it, and none of its files is touched.`,
     remedy: [
       ...(listsCertificates ? [t`To list its certificates:`, `etcd-wizard certs list ${profileArg}`] : []),
-      t`Its health, too: copy ${formatList(files)} from ${KUBEADM_PKI.slice(0, -1)} of ${found[0]?.name} to this machine, then:`,
+      t`To see its health, copy ${formatList(files)} from ${KUBEADM_PKI.slice(0, -1)} of ${found[0]?.name} to this machine, then:`,
       `etcd-wizard health --endpoints ${quote(endpoints.filter(Boolean).join(','))} --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key`,
       ...(input.profile.topology === 'stacked'
         ? [t`For a new cluster choose hosts without a Kubernetes: its etcd comes before kubeadm.`]

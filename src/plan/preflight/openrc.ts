@@ -43,7 +43,7 @@ export const checkYamlFlags: Check = ({ input: { profile }, hosts }) =>
         if (problem === undefined) return [];
         return stop('yaml-flag', [name], {
           what: t`etcd ${version} on ${name} would not take ${field} from its configuration file.`,
-          why: t`${problem[0]?.toUpperCase()}${problem.slice(1)}. etcd itself would go on without it, or end.`,
+          why: t`${problem}. etcd itself would go on without it, or end.`,
           remedy: [t`Correct it in the profile, or leave it out.`],
         });
       });
