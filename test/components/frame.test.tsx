@@ -1,10 +1,10 @@
 /** The layout of every screen: what stays, what scrolls and how far, in windows of several sizes. */
-import { expect, test } from 'vitest';
-import { Frame, type FrameProps, fitsTallWindow } from '../../components/frame.tsx';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Frame, type FrameProps, fitsTallWindow, getBodyRows } from '../../components/frame.tsx';
 import { LEVEL, useBindings } from '../../components/keys.tsx';
 import { BLANK, type Line, line, renderPointer, renderTitle, spinner } from '../../components/lines.ts';
 import { useSelect } from '../../components/widgets/select.ts';
-import { fixedTerminal, Root } from '../../src/terminal/ink.ts';
+import { fixedTerminal, Root, type Terminal } from '../../src/terminal/ink.ts';
 import { draw, KEY } from './draw.tsx';
 
 const texts = (count: number) => Array.from({ length: count }, (_, row) => line(` line ${row + 1}`));
@@ -117,4 +117,65 @@ test.each([
   [32, 21, false],
 ])('in %i rows there is room for %i lines in full: %s', (rows, lines, fits) => {
   expect(fitsTallWindow(lines, rows)).toBe(fits);
+});
+
+function drawIn(props: Partial<FrameProps>, columns: number, rows: number, more: Partial<Terminal> = {}) {
+  const size = { columns, rows };
+  const frame = <Frame title={line('title')} body={[]} {...props} />;
+  const tree = <Root terminal={{ ...fixedTerminal(size), ...more }}>{frame}</Root>;
+  const drawing = draw(tree, size);
+  onTestFinished(drawing.close);
+  return drawing;
+}
+
+test.each([
+  [15, 1, 14],
+  [16, 1, 14],
+  [40, 1, 22],
+  [40, 30, 34],
+])('in a full screen of %i rows with %i lines the keys are in row %i', async (rows, count, expected) => {
+  const { shows, lines } = drawIn({ body: texts(count) }, 60, rows, { isFullScreen: true });
+  await shows('? help');
+  expect(lines().indexOf(' ? help') + 1).toBe(expected);
+});
+
+test.each([
+  [15, 11],
+  [16, 10],
+  [24, 18],
+])('a window of %i rows has %i for the body', (rows, expected) => {
+  expect(getBodyRows(rows)).toBe(expected);
+});
+
+test.each([
+  ['no field', texts(2), undefined],
+  ['a field', [...texts(2), { ...line(' name'), cursor: 3 }], { row: 4, column: 3 }],
+  ['a field far down', [...texts(40), { ...line(' name'), cursor: 0 }], { row: 13, column: 0 }],
+])('a body with %s puts the cursor at %j', async (_title, body, expected) => {
+  const setCursor = vi.fn();
+  await drawIn({ body }, 60, 17, { setCursor }).shows('? help');
+  expect(setCursor).toHaveBeenLastCalledWith(expected);
+});
+
+test('a head that is too tall is cut, with the cursor below it', () => {
+  const setCursor = vi.fn();
+  const { lines } = drawIn({ head: texts(8), body: { ...line(' name'), cursor: 1 } }, 60, 10, { setCursor });
+  expect([lines().length, lines().at(-1), setCursor.mock.lastCall]).toEqual([9, ' line 8', [undefined]]);
+});
+
+test('Ctrl-L repaints the terminal', async () => {
+  const repaint = vi.fn();
+  const { press, shows } = drawIn({}, 60, 17, { repaint });
+  await shows('? help');
+  await press('\x0c');
+  await vi.waitFor(() => expect(repaint).toHaveBeenCalledTimes(1));
+});
+
+test.each([
+  [39, 0, [` ${'a'.repeat(39)}`]],
+  [37, 1, [` ${'a'.repeat(37)} b`]],
+  [38, 1, [` ${'a'.repeat(38)}`, ' b']],
+])('a title of %i cells and %i more parts is wrapped in 40 columns as %j', (cells, more, expected) => {
+  const { lines } = drawIn({ title: line('a'.repeat(cells), more > 0 && ' b'), body: line('body') }, 40, 10);
+  expect(lines().slice(0, lines().indexOf('body'))).toEqual(expected);
 });

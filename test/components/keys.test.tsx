@@ -1,5 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
-import { KeyMap, LEVEL } from '../../components/keys.tsx';
+import { formatKey, KeyMap, LEVEL, spellKey } from '../../components/keys.tsx';
+import type { Key } from '../../src/terminal/ink.ts';
 
 describe('the key map', () => {
   const binding = (key: string, run: () => void) => ({ keys: [key], hint: key, run });
@@ -32,4 +33,70 @@ describe('the key map', () => {
     expect(quit).not.toHaveBeenCalled();
     expect(map.bindings().map((each) => each.hint)).toEqual(['escape']);
   });
+});
+
+describe('a key', () => {
+  /** @returns the bindings that ran, with what was pasted */
+  function press(key: Key, { isTyping = false, isHelpOpen = false } = {}): string[] {
+    const ran: string[] = [];
+    const map = new KeyMap();
+    const bindings = ['q', 'l', 'up', 'right', 'enter', 'page-down', 'paste'].map((name) => ({
+      keys: [name],
+      run: (pasted?: string) => void ran.push(pasted === undefined ? name : `${name} ${pasted}`),
+    }));
+    map.add({ level: LEVEL.screen, modal: false, bindings, ...(isTyping && { text: () => false }) });
+    if (isHelpOpen) map.help = [];
+    map.dispatch(key);
+    return map.help === undefined ? ran : [...ran, 'help stays'];
+  }
+  const text = (typed: string): Key => ({ name: 'text', text: typed });
+
+  test.each<[string, Key, Parameters<typeof press>[1], string[]]>([
+    ['runs its binding', text('q'), {}, ['q']],
+    ['of vi is an arrow', text('k'), {}, ['up']],
+    ['of vi runs its own binding if it has one', text('l'), {}, ['l']],
+    ['of vi is no arrow beside a field', text('k'), { isTyping: true }, []],
+    ['with a letter runs nothing beside a field', text('q'), { isTyping: true }, []],
+    ['with a name runs its binding beside a field', { name: 'enter' }, { isTyping: true }, ['enter']],
+    ['of two characters is a paste', text('up'), {}, ['paste up']],
+    ['that was pasted runs no command', { name: 'paste', text: 'q' }, {}, ['paste q']],
+    ['closes the help and does nothing else', { name: 'enter' }, { isHelpOpen: true }, []],
+    ['for a page scrolls the help', { name: 'page-down' }, { isHelpOpen: true }, ['page-down', 'help stays']],
+  ])('%s', (_title, key, options, expected) => {
+    expect(press(key, options)).toEqual(expected);
+  });
+
+  test.each([
+    ['enter', '⏎', 'enter'],
+    ['ctrl-x', '^X', '^X'],
+    [' ', 'space', 'space'],
+    ['x', 'x', 'x'],
+  ])('%j is shown as %s, and as %s in ASCII', (key, shown, spelled) => {
+    const binding = { keys: [key, 'other'], run() {} };
+    expect([formatKey(binding), formatKey(spellKey(binding))]).toEqual([shown, spelled]);
+  });
+});
+
+test('the key map lists a key once, for the newest layer, and reports each change to its subscribers', () => {
+  const map = new KeyMap();
+  const seen: string[] = [];
+  const versions = new Set([map.version()]);
+  const unsubscribe = map.subscribe(() => {
+    versions.add(map.version());
+    seen.push(`${map.bindings().map(({ hint }) => hint)}`);
+  });
+  const add = (hint: string, ...keys: string[]) =>
+    map.add({ level: LEVEL.screen, modal: false, bindings: [{ keys, hint, run() {} }] });
+  add('old', 'up', 'a');
+  const remove = add('new', 'up', 'b');
+  remove();
+  map.add({
+    level: LEVEL.widget,
+    modal: false,
+    bindings: [{ keys: ['w', 'up'], hint: 'why', run() {} }],
+    text: () => true,
+  });
+  unsubscribe();
+  add('late', 'down');
+  expect([seen, versions.size]).toEqual([['old', 'new', 'old', 'why'], 5]);
 });

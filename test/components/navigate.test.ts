@@ -1,9 +1,12 @@
 /** Where choices and finished runs lead, without drawing a screen. */
 import { describe, expect, test } from 'vitest';
 import { CLUSTER_ACTIONS } from '../../components/actions.ts';
-import { followAction, followRun } from '../../components/navigate.ts';
+import { type Destination, findStart, followAction, followRun } from '../../components/navigate.ts';
 import type { RunOptions } from '../../components/places.ts';
-import type { RunResult } from '../../components/services.ts';
+import type { RunResult, StartAt } from '../../components/services.ts';
+import type { WizardDraft } from '../../src/wizard/types.ts';
+
+const DRAFT: WizardDraft = { version: 1, answers: {}, answered: [], typed: {}, current: 'hosts' };
 
 const endWith = (outcome: RunResult['outcome'], options: RunOptions = {}) =>
   followRun('homelab', options, { outcome, summary: [] });
@@ -47,7 +50,42 @@ describe('the end of a run', () => {
 
   test('says that a declined new cluster is saved', () => {
     expect(endWith('declined', { leaveAfter: true })).toMatchObject({
-      message: expect.stringContaining('homelab is saved'),
+      message: 'Nothing was changed. homelab is saved; Enter sets it up whenever you like.',
     });
   });
 });
+
+test.each<[StartAt, Destination]>([
+  [
+    { start: 'new', draft: DRAFT },
+    { to: 'wizard', draft: DRAFT },
+  ],
+  [
+    { start: 'cluster', name: 'lab' },
+    { to: 'health', name: 'lab' },
+  ],
+  [
+    { start: 'home', message: 'Saved.' },
+    { to: 'back', message: 'Saved.' },
+  ],
+])('the app that starts at %j opens %j', (start, expected) => {
+  expect(findStart(start)).toEqual(expected);
+});
+
+test.each([
+  ['declined', undefined, false],
+  ['failed', true, true],
+  ['healthy', undefined, true],
+] as const)(
+  'a fix that ends %s leads back to the doctor; the fault revealed before: %s, after: %s',
+  (outcome, before, after) => {
+    const fixes = { findings: [] } as never;
+    const pane = { source: { title: 'practice' } as never, leaveAfter: false, isFaultRevealed: before };
+    const target = { embedded: 'practice' };
+    expect(endWith(outcome, { operation: { kind: 'replay', fixes }, pane })).toEqual({
+      to: 'doctor',
+      start: outcome === 'declined' ? { at: 'report', target, report: fixes } : { at: 'look', target, before: fixes },
+      pane: { ...pane, isFaultRevealed: after },
+    });
+  },
+);

@@ -48,36 +48,39 @@ it('holds the input in raw mode while it runs, and lets go of it afterwards', as
   expect([stdin.listenerCount('data'), stdin.isPaused(), modes.at(-1)]).toEqual([0, true, false]);
 });
 
+function Once({ log }: { log: string[] }): ReactNode {
+  const [isShown, setShown] = useState(true);
+  useKeys(() => setShown(false));
+  return isShown ? <KeyLog log={log} /> : <Text>gone</Text>;
+}
+
 it('delivers no key to a component that is gone', async () => {
   const [gone, stays]: [string[], string[]] = [[], []];
-  function Once(): ReactNode {
-    const [isShown, setShown] = useState(true);
-    useKeys(() => setShown(false));
-    return isShown ? <KeyLog log={gone} /> : <Text>gone</Text>;
-  }
-  const { answer } = start([<Once key="once" />, <KeyLog key="stays" log={stays} />]);
+  const { answer } = start([<Once key="once" log={gone} />, <KeyLog key="stays" log={stays} />]);
   await answer('0 keys', 'a');
   await answer('gone', 'b');
   await waitFor(() => expect([gone, stays]).toEqual([['0 a'], ['0 a', '1 b']]));
 });
 
+function Field(): ReactNode {
+  useCursor({ row: 0, column: 3 });
+  return <Text>name</Text>;
+}
+
 it('shows the cursor where a component wants it', () => {
-  function Field(): ReactNode {
-    useCursor({ row: 0, column: 3 });
-    return <Text>name</Text>;
-  }
   expect(start(<Field />).take()).toContain('name\r\x1b[3C\x1b[?7h\x1b[?25h');
 });
 
+function Ticks({ seen }: { seen: Set<string> }): ReactNode {
+  seen.add(`${useTicker(20)} ${useTicker(1, false)}`);
+  return null;
+}
+
 it('counts ticks from 0 by one, unless the ticker is off', async () => {
   const seen = new Set<string>();
-  function Ticks(): ReactNode {
-    seen.add(`${useTicker(20)} ${useTicker(1, false)}`);
-    return null;
-  }
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   onTestFinished(() => void vi.useRealTimers());
-  const { stdin } = start(<Ticks />);
+  const { stdin } = start(<Ticks seen={seen} />);
   // waitFor would move the fake clock.
   const turn = () => new Promise((resolve) => setImmediate(resolve));
   while (stdin.listenerCount('data') === 0) await turn();
@@ -86,37 +89,40 @@ it('counts ticks from 0 by one, unless the ticker is off', async () => {
   expect([...seen]).toEqual(['0 0', '1 0']);
 });
 
+const Animated = (): ReactNode => <Text>{`animates: ${useTerminal().canAnimate}`}</Text>;
+
 it.each([
   [{}, true],
   [{ isSerial: true }, false],
   [{ hasScreenReader: true }, false],
 ])('with %j components may animate: %s', (more, expected) => {
-  const Animated = (): ReactNode => <Text>{`animates: ${useTerminal().canAnimate}`}</Text>;
   expect(start(<Animated />, { isSerial: false, ...more }).take()).toContain(`animates: ${expected}`);
 });
+
+function Size(): ReactNode {
+  const { columns, rows } = useWindowSize();
+  return <Text>{`size ${columns}x${rows}`}</Text>;
+}
 
 it.each([
   [{ columns: 51 }, 'size 51x24'],
   [{ rows: 13 }, 'size 80x13'],
 ])('draws the whole frame again after a resize to %j', async (size, expected) => {
-  function Size(): ReactNode {
-    const { columns, rows } = useWindowSize();
-    return <Text>{`size ${columns}x${rows}`}</Text>;
-  }
   const { stdin, stdout, answer } = start(<Size />);
   await waitFor(() => expect(stdin.listenerCount('data')).toBe(1));
   Object.assign(stdout, size).emit('resize');
   await answer(expected, '');
 });
 
+function Late({ log }: { log: string[] }): ReactNode {
+  const hasTicked = useTicker(1) > 0;
+  if (hasTicked) log.push('rendered');
+  return <Text>{hasTicked ? 'newest' : 'first'}</Text>;
+}
+
 it('keeps the newest frame at the end, also one that was not due yet', async () => {
   const log: string[] = [];
-  function Late(): ReactNode {
-    const ticks = Math.min(1, useTicker(1));
-    if (ticks > 0) log.push('rendered');
-    return <Text>{ticks > 0 ? 'newest' : 'first'}</Text>;
-  }
-  const { app, take } = start(<Late />, { refreshMs: 3_600_000 });
+  const { app, take } = start(<Late log={log} />, { refreshMs: 3_600_000 });
   await waitFor(() => expect(log.length).toBeGreaterThan(5));
   expect(take()).not.toContain('newest');
   app.close();

@@ -1,0 +1,58 @@
+/** Runs a hook in a component that shows nothing. */
+import { useEffect, useState } from 'react';
+import { onTestFinished } from 'vitest';
+import { draw } from './draw.tsx';
+
+interface Handle<Args, Result> {
+  result?: Result;
+  setArgs?(next: { args: Args; done(): void }): void;
+}
+
+function Hook<Args extends unknown[], Result>(props: {
+  useHook(...args: Args): Result;
+  first: { args: Args; done(): void };
+  handle: Handle<Args, Result>;
+}): null {
+  const { useHook, first, handle } = props;
+  const [{ args, done }, setArgs] = useState(first);
+  Object.assign(handle, { result: useHook(...args), setArgs });
+  useEffect(done, [done]);
+  return null;
+}
+
+export async function renderHook<Args extends unknown[], Result>(hook: (...args: Args) => Result, ...first: Args) {
+  const handle: Handle<Args, Result> = {};
+  let args = first;
+  let started = () => {};
+  const start = new Promise<void>((resolve) => {
+    started = resolve;
+  });
+  const { close, press } = draw(<Hook useHook={hook} first={{ args, done: started }} handle={handle} />);
+  onTestFinished(close);
+  await start;
+  /** @returns the result after the effects and state changes so far */
+  async function read(): Promise<Result> {
+    await new Promise((resolve) => setImmediate(resolve));
+    for (const _pass of ['effects', 'their changes'])
+      await new Promise<void>((done) => handle.setArgs?.({ args, done }));
+    return handle.result as Result;
+  }
+  return {
+    close,
+    read,
+    press: (...keys: string[]) => press(...keys).then(read),
+    update(...next: Args) {
+      args = next;
+      return read();
+    },
+  };
+}
+
+/** Calls of a service that end when the test says so. */
+export function holdCalls<Args extends unknown[], Result>() {
+  const calls: { args: Args; resolve(result: Result): void; reject(error: unknown): void }[] = [];
+  return {
+    calls,
+    call: (...args: Args) => new Promise<Result>((resolve, reject) => calls.push({ args, resolve, reject })),
+  };
+}
