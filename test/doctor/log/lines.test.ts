@@ -75,3 +75,61 @@ describe('a collected log', () => {
     expect(evidence.lines.every(({ raw }) => raw.length < 100_000)).toBe(true);
   });
 });
+
+describe('similar lines', () => {
+  const counts = (rows: readonly string[]) => parsePaste(rows.join('\n')).map(({ count }) => count);
+  const flood = (write: (index: number) => string) => Array.from({ length: 102 }, (_, index) => write(index));
+  const zap = (msg: string, error: string, key = '') => JSON.stringify({ msg, error, key });
+  const HUNDRED = [...Array(99).fill(1), 3];
+
+  it('are counted with the hundredth of their kind', () => {
+    expect(counts([...flood((index) => `E | raft: lost p${index}`), 'E | raft: found p1'])).toEqual([...HUNDRED, 1]);
+  });
+
+  it('are of one kind by message and error, whatever their other fields', () => {
+    const rows = [...flood((index) => zap('a', 'b', ' x'.repeat(index))), zap('c', 'b'), zap('a', 'c')];
+    expect(counts(rows)).toEqual([...HUNDRED, 1, 1]);
+  });
+
+  it('are equal if their first 4096 characters are', () => {
+    const start = 'E | raft: '.padEnd(4096, 'x ');
+    expect(counts([`${start}a`, `${start}b`])).toEqual([2]);
+  });
+});
+
+describe('the rows of a paste', () => {
+  function collect(text: string) {
+    const collector = new LogCollector();
+    collector.push(text);
+    const { lines, skipped } = collector.end();
+    return { paste: collector.getPaste(), rows: lines.map((line) => [line.raw, ...collector.getRows(line)]), skipped };
+  }
+
+  it('are those that were joined', () => {
+    const whole = 'E | embed: "no file"';
+    expect(collect('E | embed: "no\nfile"')).toEqual({ paste: [whole], rows: [[whole, 1]], skipped: 0 });
+  });
+
+  it('place a line that may be broken at its first row, once', () => {
+    const { rows, skipped } = collect('Why?\nFailed:\nEOF\nFailed:\nEOF');
+    expect(skipped).toBe(0);
+    expect(rows).toEqual([
+      ['Why?', 1],
+      ['Failed:', 2, 4],
+      ['EOF', 3, 5],
+      ['Failed: EOF', 2, 4],
+    ]);
+  });
+
+  it('keep 4096 characters each', () => {
+    expect(collect('x '.repeat(2500)).paste.map(({ length }) => length)).toEqual([4096]);
+  });
+
+  it.each([
+    [60, false],
+    [59, true],
+  ])('of %i characters that end in a password leave the next word: %s', (width, isKept) => {
+    const { paste } = collect(`${'etcdctl --password=abc'.padStart(width, 'x ')}\nRest of it`);
+    expect(paste.join('\n').includes('Rest')).toBe(isKept);
+  });
+});

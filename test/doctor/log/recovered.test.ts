@@ -1,6 +1,9 @@
 /** Logs of healthy members: errors during a start or stop are over. */
+
 import { describe, expect, it } from 'vitest';
+import type { LogLine } from '../../../src/doctor/evidence.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
+import { dropRecovered } from '../../../src/doctor/log/recovered.ts';
 
 const line = (msg: string, fields: Record<string, unknown> = {}, level = 'warn'): string =>
   JSON.stringify({ level, ts: '2026-03-01T10:00:00.1Z', caller: 'rafthttp/x.go:1', msg, ...fields });
@@ -107,5 +110,53 @@ describe('explainText', () => {
     const error = 'x509: certificate is valid for 10.0.0.1, not 10.0.0.13';
     const row = peer('2b', 'prober detected unhealthy status', error);
     expect(findingsOf([row, ...START, ...STOP])).toEqual(['peer-san-missing']);
+  });
+});
+
+describe('dropRecovered', () => {
+  const [START, SERVE, STOP, END] = [
+    'Running: a',
+    'serving client traffic',
+    'received signal; shutting down',
+    'closed etcd server',
+  ];
+  const [LOST, BACK] = ['peer 1a1a1a1a became inactive', 'peer 1a1a1a1a became active'];
+  const FATAL = { message: 'failed', level: 'fatal' } as const;
+  type Given = string | Partial<LogLine>;
+
+  const at = (message: string, time: number) => ({ message, at: time });
+
+  it.each<[string, Given[], number[]]>([
+    ['a failed start before a good one', [FATAL, START, SERVE], [0]],
+    ['a failed start after a good one', [START, SERVE, FATAL], []],
+    ['a failed start alone', [FATAL], []],
+    ['a failed start that is later by its time', [{ ...FATAL, at: 2 }, START, at(SERVE, 1)], []],
+    ['a start that is later by its time', [FATAL, at(START, 2), at(SERVE, 1)], []],
+    ['systemd’s other time zone', [{ ...FATAL, program: 'systemd', at: 2 }, START, at(SERVE, 1)], [0]],
+    ['another process that served', [FATAL, SERVE, START], []],
+    ['an error in a field', [START, { message: 'failed', error: 'EOF' }, SERVE], [1]],
+    ['errors that do not pass', [START, 'no such file', 'x509: EOF', SERVE], []],
+    ['a peer that is back', [LOST, 'peer 2b2b2b2b became inactive', BACK], [0]],
+    ['a peer in a field', [{ message: 'EOF', fields: { 'peer-id': '1a1a1a1a' } }, BACK], [0]],
+    ['a peer lost six times', [...Array(6).fill(LOST), BACK], [0, 1, 2, 3, 4, 5]],
+    ['a peer lost seven times', [...Array(7).fill(LOST), BACK], []],
+    ['an election', ['lost leader', 'elected leader'], [0]],
+    ['an election before serving', [START, 'elected leader', 'lost leader', SERVE], [2]],
+    ['endless elections', [...Array(7).fill('lost leader'), 'elected leader'], []],
+    ['a loss just before a stop', ['EOF', { message: 'failed', error: 'lost TCP' }, STOP, 'EOF', END], [1, 3]],
+    ['a stop that does not end', [STOP, 'EOF'], []],
+    ['a start after a stop', [STOP, START, 'EOF', END], []],
+    ['a late probe', [BACK, 'health check for peer 1a1a1a1a: EOF'], [1]],
+    ['five slow requests', [START, SERVE, ...Array(5).fill('took too long')], [2, 3, 4, 5, 6]],
+    ['six slow requests', [START, SERVE, ...Array(6).fill('took too long')], []],
+  ])('drops what is over of %s', (_, given, dropped) => {
+    const lines = given.map(
+      (each): LogLine => ({
+        ...{ program: 'etcd', message: '', error: '', fields: {}, count: 1, raw: String(each) },
+        ...(typeof each === 'string' ? { message: each } : each),
+      }),
+    );
+    const kept = dropRecovered(lines, (each) => [lines.indexOf(each)]);
+    expect(lines.flatMap((each, index) => (kept.includes(each) ? [] : index))).toEqual(dropped);
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { explainText } from '../../../src/doctor/explain-text.ts';
+import { findSettings } from '../../../src/doctor/log/settings-block.ts';
 
 const diagnose = (...rows: string[]) => explainText(rows.join('\n')).diagnosis;
 const FAILED = 'frobnicator stopped: quux is invalid';
@@ -19,5 +20,18 @@ describe('rows of a configuration file', () => {
   it('are not taken for what a program prints in the same form', () => {
     const rows = ['status:', '  reason: Error', '  message: remote error: tls: bad certificate'];
     expect(diagnose(...rows).findings.length).toBeGreaterThan(0);
+  });
+});
+
+describe('findSettings', () => {
+  it.each([
+    ['a section', ['Why?', '[etcd]', 'a = b', 'Why?'], [1, 2]],
+    ['JSON', ['{', '"a": 1', '}', 'Why?'], [0, 1, 2]],
+    ['two blocks', ['a:', '  b: c', '[etcd]', 'a = b'], [0, 1, 2, 3]],
+    ['a key above a sentence', ['error:', '  no such file'], []],
+    ['a sentence above a key', ['error: none', '  a: b'], []],
+    ['keys beside each other', ['error:', 'a: b'], []],
+  ])('finds the rows of a file in %s', (_, rows, expected) => {
+    expect(findSettings(rows)).toEqual(rows.map((_row, index) => expected.some((each) => each === index)));
   });
 });

@@ -8,7 +8,15 @@ describe('completeError', () => {
     ['x509: certificate specifies an incompat>', 'x509: certificate specifies an incompatible key usage'],
     ['dial tcp 10.0.0.1:2379: connect: connection ref', 'dial tcp 10.0.0.1:2379: connect: connection refused'],
     ['listen tcp 10.0.0.1:2380: bind: cannot ass', 'listen tcp 10.0.0.1:2380: bind: cannot assign requested address'],
+    [
+      'cannot validate for 10.0.0.1 because it doesn',
+      "cannot validate for 10.0.0.1 because it doesn't contain any IP SANs",
+    ],
+    ['context dead', 'context deadline exceeded'],
+    ['read: i/o t… ', 'read: i/o timeout'],
+    [`${'a'.repeat(120)}: i/o time`, `${'a'.repeat(120)}: i/o timeout`],
     // Ambiguous or complete.
+    ['read: i/o tim ', 'read: i/o tim '],
     ['remote error: tls: un', 'remote error: tls: un'],
     ['x509: certificate', 'x509: certificate'],
     ['remote error: tls: unknown certificate', 'remote error: tls: unknown certificate'],
