@@ -1,12 +1,13 @@
 /** The course of a run whose plans are given. Its one member is adopted and has no TLS; no host is connected. */
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import type { Plan } from '../../src/plan/types.ts';
 import { converge } from '../../src/replay/converge.ts';
-import type { ConvergeOptions } from '../../src/replay/options.ts';
+import type { ConvergeOptions, Operation } from '../../src/replay/options.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { serveChanging } from '../health/changing-members.ts';
+import { answeringHost } from '../hosts/answering-host.ts';
 import { RequestHome } from '../operations/request-home.ts';
 import { settle } from './outcome.ts';
 
@@ -24,10 +25,12 @@ const waiting = { missing: ['m1/peer'], total: 1 };
 interface Given extends Partial<ConvergeOptions> {
   /** To one plan after another; default: yes. */
   answers?: boolean[];
+  /** Of its operation. */
+  adds?: Partial<Operation>;
 }
 
 /** @param plans one for each time that the run plans; the last one stays */
-async function run(plans: Partial<Plan>[], { answers = [], ...more }: Given = {}) {
+async function run(plans: Partial<Plan>[], { answers = [], adds, ...more }: Given = {}) {
   const { servers } = await serveChanging([{}]);
   await state.saveAdopted({ m1: { settings: {} } }, 1);
   const course: string[] = [];
@@ -45,6 +48,7 @@ async function run(plans: Partial<Plan>[], { answers = [], ...more }: Given = {}
       steps: { mend: step, request: step },
       begin: note('begin'),
       conclude: async () => ['(its conclusion)'],
+      ...adds,
     },
     interaction: {
       acceptPlan: async (_: Plan, changed: boolean) =>
@@ -90,5 +94,115 @@ describe('a run', () => {
     ['that is interrupted while it connects', [A], { connect: interrupt }],
   ])('%s', async (_, plans, given) => {
     expect(await run(plans, given)).toMatchSnapshot();
+  });
+});
+
+describe('the records of a run', () => {
+  afterEach(() => void vi.restoreAllMocks());
+  const fail = () => Promise.reject(new WizardError('state', 'The disk is full.'));
+  const journal = { kind: 'members' as const, members: ['m1'], decided: {} };
+
+  it.each<[string, () => unknown]>([
+    ['the trusted CAs', () => vi.spyOn(state.cas, 'writeTrusted').mockImplementation(fail)],
+    ['the operation', () => vi.spyOn(state.operations, 'begin').mockImplementation(fail)],
+    ['the decisions', () => vi.spyOn(state, 'saveResolved').mockImplementation(fail)],
+    ['the end of the last verification', () => vi.spyOn(state, 'forgetProof').mockImplementation(fail)],
+  ])('keep it from its first step if %s cannot be written', async (_, spoil) => {
+    spoil();
+    const text = await run([A], { adds: { journal, command: 'etcd-wizard member add lab m1' } });
+    expect(text).toContain('The disk is full.');
+    expect(text).not.toContain('do mend:a');
+  });
+
+  it.each<[string, () => unknown]>([
+    ['the first start', () => vi.spyOn(state, 'markBootstrapped').mockImplementation(fail)],
+    ['the end of its requests', () => vi.spyOn(state.requests, 'archive').mockImplementation(fail)],
+    ['the end of a restore', () => vi.spyOn(state, 'saveRestore').mockImplementation(fail)],
+    ['the end of operations', () => vi.spyOn(state.operations, 'end').mockImplementation(fail)],
+    ['the end of a phase', () => vi.spyOn(state, 'concludePhase').mockImplementation(fail)],
+  ])('fail it in the end if %s cannot be written', async (_, spoil) => {
+    spoil();
+    expect(await run([A])).toMatch(/do mend:a.*The disk is full\./s);
+  });
+
+  it.each<[string, Given]>([
+    ['its operation cannot begin', { adds: { begin: fail } }],
+    ['its operation cannot settle who takes part', { adds: { settle: fail } }],
+    ['the profile takes no decisions', { record: async ({ verified }) => (verified ? undefined : fail()) }],
+    ['the profile takes no result', { record: async ({ verified }) => verified && fail() }],
+    ['the CA cannot be closed', { authority: async () => ({ close: fail }) as never }],
+  ])('fail it if %s', async (_, given) => {
+    expect(await run([A], given)).toContain('The disk is full.');
+  });
+
+  it('have the time of the verification', async () => {
+    const journal = vi.spyOn(state, 'journal');
+    await run([A]);
+    expect(journal).toHaveBeenLastCalledWith({ at: '1970-01-01T00:00:05.000Z', action: 'proof', state: 'done' });
+  });
+
+  it.each<[string, Operation['allowed'], string | undefined, boolean]>([
+    ['a replay', {}, undefined, false],
+    ['a change of members', { postpones: true }, undefined, true],
+    ['the first phase of a change of CAs', {}, 'trust', true],
+    ['its second phase', {}, 'certificates', false],
+  ])('keep how adopted members ran only if needed, after %s', async (_, allowed, phase, keepsAdopted) => {
+    vi.spyOn(state.cas, 'rotation').mockResolvedValue((phase && { phase, cas: {} }) as never);
+    const mark = vi.spyOn(state, 'markBootstrapped').mockImplementation(fail);
+    await run([NONE], { adds: { allowed } });
+    expect(mark.mock.calls).toEqual([[5000, { keepsAdopted, caPlace: undefined, isWhole: true }]]);
+  });
+
+  it.each([true, false])('have its warnings as accepted only if the user reads plans: %s', async (readsPlans) => {
+    const add = vi.spyOn(state.acceptedWarnings, 'add');
+    await run([A], { interaction: { readsPlans, acceptPlan: async () => true } as never });
+    expect(add).toHaveBeenCalledTimes(readsPlans ? 1 : 0);
+  });
+});
+
+describe('whatever comes of it, a run', () => {
+  it('closes its connections before it ends, also beside one that fails to close', async () => {
+    const closed: string[] = [];
+    const open = (name: string) => {
+      const close = async () => {
+        await new Promise(setImmediate);
+        closed.push(name);
+        throw new Error('It is closed already.');
+      };
+      return [
+        name,
+        Object.assign(
+          answeringHost(name, () => ({})),
+          { close },
+        ),
+      ] as const;
+    };
+    const options = {
+      connect: async () => new Map([open('a'), open('b')]),
+      operation: { settle: () => Promise.reject(new WizardError('quorum', 'No quorum.')) },
+    };
+    const end = await converge(options as never).catch(({ message, next }) => ({ message, next, closed: [...closed] }));
+    expect(end).toEqual({ message: 'No quorum.', next: [], closed: ['a', 'b'] });
+  });
+
+  it('hands its caller what the plan was made of', async () => {
+    const names: string[] = [];
+    await run([A], { dryRun: true, onPlanned: ({ profileName = '' }) => names.push(profileName) });
+    expect(names).toEqual(['lab']);
+  });
+
+  it('goes on with the options that its operation has settled', async () => {
+    const adds = { settle: async (options: ConvergeOptions) => ({ ...options, dryRun: true }) };
+    expect(await run([A], { adds })).toContain('outcome: declined');
+  });
+
+  const findings = [
+    { id: 'unreachable', severity: 'stop', hosts: [], what: 'It is off.', why: '', remedy: [] },
+  ] as never;
+  it.each([
+    ['its first plan', [plan([], { findings })]],
+    ['the plan after its first steps', [FIRST, plan([], { findings })]],
+  ])('ends at a finding that stops %s', async (_, plans) => {
+    expect(await run(plans)).toMatch(/code: preflight.*It is off\./s);
   });
 });

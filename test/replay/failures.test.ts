@@ -1,7 +1,7 @@
 /** What a run that does not end well tells: what has been done, and the command that goes on from there. */
 import { describe, expect, it } from 'vitest';
 import { asWizardError, WizardError } from '../../src/base/errors.ts';
-import { stop } from '../../src/plan/finding.ts';
+import { note, stop } from '../../src/plan/finding.ts';
 import type { Plan } from '../../src/plan/types.ts';
 import { addProgress, assertNoStop, createUnfinishedError } from '../../src/replay/failures.ts';
 import { REPLAY } from '../../src/replay/options.ts';
@@ -122,4 +122,28 @@ describe('a plan that a finding stops', () => {
   ])('names what comes after the remedy of %s', (_, remedy, options, expected) => {
     expect(nextAfter(remedy, options)).toEqual(expected);
   });
+});
+
+describe('the error of a stopped plan', () => {
+  const stopOn = (hosts: string[], remedy: string) =>
+    stop('clock-skew', hosts, { what: 'A.', why: 'B.', remedy: [remedy] });
+  const two = { message: '2 problems block lab.', why: 'A. B.\nA. B.', host: undefined };
+  it.each<[string, Plan['findings'], object, string[]]>([
+    ['one host', [stopOn(['pi2'], 'X')], { message: 'A.', why: 'B.', host: 'pi2' }, ['X']],
+    ['two hosts', [stopOn(['pi1', 'pi2'], 'X')], { message: 'A.', why: 'B.', host: undefined }, ['X']],
+    ['two findings with one remedy', [stopOn(['pi1'], 'X'), stopOn(['pi2'], 'X')], two, ['X']],
+    ['two remedies', [stopOn(['pi1'], 'X'), stopOn(['pi2'], 'Y')], two, ['pi1:', 'X', 'pi2:', 'Y']],
+  ])('for %s leaves out what only is a note', (_, stops, expected, remedies) => {
+    const plan = { cluster: 'lab', findings: [note('one-member', [], { what: 'C.', why: 'D.' }), ...stops] } as Plan;
+    expect(() => assertNoStop(plan, { profileName: 'lab', operation: REPLAY })).toThrow(
+      expect.objectContaining({ ...expected, next: [...remedies, 'etcd-wizard plan lab'] }),
+    );
+  });
+});
+
+it('a replay that fails its verification is continued, and keeps the cause', () => {
+  const cause = new WizardError('proof', 'A host is off.', { step: 'proof' });
+  const error = addProgress(cause, new Set(), { profileName: 'lab', takeOver: [], operation: REPLAY });
+  expect(error.next).toEqual(['etcd-wizard replay lab']);
+  expect(error.cause).toBe(cause);
 });

@@ -1,5 +1,5 @@
 /** Locks of several hosts at once, against hosts that keep theirs in memory and answer at their own pace. */
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import type { ExecOptions, ExecResult, Transport } from '../../src/hosts/transport.ts';
 import { readProfile } from '../../src/profile/read.ts';
@@ -167,4 +167,16 @@ describe('locks of all hosts', () => {
     await outcome;
     expect([...held.entries()]).toEqual([['pi2', { run: 'theirs', lockOwner: 'bob@pc' }]]);
   });
+});
+
+it('locks are taken in the order of the hosts’ names, and not refreshed after the run', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const held: Held = new Map();
+  const options = controller(held, 'me', []);
+  const transports = new Map([...options.transports].reverse());
+  const run = withLocks({ ...options, transports }, async () => [...held.keys()]);
+  await vi.advanceTimersByTimeAsync(100);
+  expect(await run).toEqual(NAMES);
+  expect(vi.getTimerCount()).toBe(0);
 });

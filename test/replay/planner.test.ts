@@ -89,6 +89,21 @@ describe('the input of a plan', () => {
   });
 });
 
+it('a host that fails is not inspected again for the same plan, and stays unreachable', async () => {
+  let inspections = 0;
+  const host = answeringHost('pi1', () => Promise.reject(new WizardError('remote', `Failure ${++inspections}.`)));
+  const inputs: PlanInput[] = [];
+  // A finding that stops the plan has the hosts read again.
+  const replace = () => ({ findings: [{ id: 'wal-lost', severity: 'stop', hosts: [] }], actions: [] });
+  const options = {
+    ...{ profile: profileOf(), state, signal, takeOver: [], now: () => 0, emit() {} },
+    operation: { allowed: {}, plan: { replace } },
+    onPlanned: (input: PlanInput) => inputs.push(input),
+  };
+  await (await createPlanner(options as never, new Map([['pi1', host]]), [], {} as never, 'STAMP'))();
+  expect(inputs).toMatchObject([{ unreachable: [{ host: 'pi1', reason: 'Failure 1.' }] }]);
+});
+
 describe('a host whose inspection', () => {
   const profile = profileOf();
   const fail = (error: WizardError) => new Map([['pi1', answeringHost('pi1', () => Promise.reject(error))]]);

@@ -157,3 +157,27 @@ describe('readUntilSettled', () => {
     await rejected;
   });
 });
+
+describe('a second reading', () => {
+  beforeEach(() => void vi.useFakeTimers());
+  afterEach(() => void vi.useRealTimers());
+  const stop = (id: string, host: string) => ({ findings: [{ id, severity: 'stop', hosts: [host] }] });
+  const step = (kind: string, host: string) => ({ actions: [{ id: `${kind}:${host}`, kind, host }] });
+
+  it.each<[string, object[], number]>([
+    ['confirms the same finding', [stop('a', 'pi1')], 2],
+    ['does not confirm another finding', [stop('a', 'pi1'), stop('b', 'pi1')], 3],
+    ['does not confirm a finding of another host', [stop('a', 'pi1'), stop('a', 'pi2')], 3],
+    ['confirms that data is moved on a host of --take-over', [step('move-aside', 'pi1')], 2],
+    ['is not needed for that on another host', [step('move-aside', 'pi2')], 1],
+    ['is not needed for other steps there', [step('files', 'pi1')], 1],
+  ])('%s', async (_, plans, expected) => {
+    let readings = 0;
+    const read = async () => {
+      const plan = { findings: [], actions: [], ...(plans[readings++] ?? plans.at(-1)) };
+      return { input: { takeOver: ['pi1'], facts: [] }, plan } as unknown as Reading;
+    };
+    await Promise.all([readUntilSettled(read, signal), vi.runAllTimersAsync()]);
+    expect(readings).toBe(expected);
+  });
+});

@@ -1,5 +1,7 @@
 /** What is recorded, stopped and sent for rarer files, in its order. */
+import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { WizardError } from '../../../src/base/errors.ts';
 import { getLayout } from '../../../src/etcd/layout.ts';
 import { BOOT } from '../../../src/hosts/scripts/boot.ts';
 import type { ActionOf, Content, FileChange } from '../../../src/plan/types.ts';
@@ -22,10 +24,13 @@ const file = (name: string, content: Content, more: Partial<FileChange> = {}): F
 const text = (text: string): Content => ({ kind: 'text', text });
 const toAction = (files: Files) => ({ host: 'pi1', leaves: [], folders: [], files: [], ...files }) as ActionOf<'files'>;
 
-async function put(files: Files) {
+/** @param fails the name of a call that does so */
+async function put(files: Files, fails?: string) {
   const calls: unknown[] = [];
-  const note = (name: string) => async (value: unknown, more?: unknown) =>
-    void calls.push(`${name} ${JSON.stringify(value)}${typeof more === 'boolean' ? ` ${more}` : ''}`);
+  const note = (name: string) => async (value: unknown, more?: unknown) => {
+    calls.push(`${name} ${JSON.stringify(value)}${typeof more === 'boolean' ? ` ${more}` : ''}`);
+    if (name === fails) throw new WizardError('state', `${name} fails.`);
+  };
   const host = answeringHost('pi1', (script, { input, label }) => {
     const lines = String(input).split(/[\0\n]/);
     const shown = script === BOOT ? lines.filter((line) => /^(copy|file|remove)\t|^\(certificate/.test(line)) : lines;
@@ -71,6 +76,18 @@ describe('the files of a host', () => {
   });
 
   it.each([
+    ['record', 0],
+    ['unread trust', 0],
+    ['stop', 0],
+    ['close requests', 1],
+  ])('end the step if the call "%s" fails, with %i bundles sent', async (fails, sent) => {
+    const files = [file('peer.pem', imported), file('ca.pem', CA, { reason: 'new' })];
+    const end = await put({ files, whileStopped: true }, fails);
+    expect(end).toMatchObject({ error: { what: `${fails} fails.` } });
+    expect(end.calls.filter((call) => typeof call === 'object')).toHaveLength(sent);
+  });
+
+  it.each([
     ['a new file', file('ca.pem', CA, { change: 'create', reason: 'new' })],
     ['the same CAs in other words', file('ca.pem', CA)],
     ['another text', file('etcd.conf', text('ETCD_NAME=pi1'), { reason: 'new' })],
@@ -86,4 +103,57 @@ it.each<[Files, 'openrc' | undefined, string | undefined]>([
   [{ relabel: ['/srv/a b', '/etc/etcd'] }, undefined, "{ restorecon -R -- '/srv/a b' /etc/etcd || true; }"],
 ])('after %j under %s runs %s', (files, init, script) => {
   expect(buildPostWriteScript(getLayout(profile, { name: 'pi1', init }), toAction(files), '/backups')).toBe(script);
+});
+
+describe('the step that writes files', () => {
+  async function send(files: Files, more: object, code = 0) {
+    const sent: { text: string; privileged?: boolean }[] = [];
+    const host = answeringHost('pi1', (_, { input, privileged }) => {
+      sent.push({ text: String(input), privileged });
+      return { code };
+    });
+    const state = { read: async () => ({ ca: {} }), requests: { archive: async () => undefined } };
+    const touched = new Set();
+    const context = {
+      profile,
+      stamp: 'STAMP',
+      transports: new Map([['pi1', host]]),
+      state,
+      touched,
+      emit() {},
+      ...more,
+    };
+    const end = await settle(putFiles(context as unknown as ApplyContext, toAction(files)));
+    return { end, sent, touched: [...touched] };
+  }
+  const conf = file('etcd.conf', text(''));
+
+  it.each([
+    [undefined, true],
+    [{}, false],
+  ])(
+    'with the embedded cluster %j works as root, keeps backups and enables the unit: %s',
+    async (embedded, expected) => {
+      const { sent, touched } = await send({ files: [conf], enable: true }, { embedded });
+      const { text = '', privileged } = sent[0] ?? {};
+      const has = ['/var/backups/etcd-wizard/homelab/STAMP', 'enable etcd.service'].map((each) => text.includes(each));
+      expect([privileged, ...has]).toEqual([expected, expected, expected]);
+      expect(touched).toEqual(['pi1']);
+    },
+  );
+
+  it('keeps only a pod’s manifest from the kubelet', async () => {
+    const pods = profileOf({ runtime: 'static-pod' });
+    const { confFile, waitingFile = '' } = getLayout(pods, { name: 'pi1' });
+    const isWaiting = async (path: string) =>
+      (await send({ files: [{ ...conf, path }] }, { profile: pods })).sent[0]?.text.includes(
+        posix.dirname(waitingFile),
+      );
+    expect([await isWaiting(confFile), await isWaiting(conf.path)]).toEqual([true, false]);
+  });
+
+  it('fails if a mode cannot be corrected', async () => {
+    const { end } = await send({ files: [{ ...conf, change: 'mode' }] }, {}, 1);
+    expect(end).toMatchObject({ error: { what: 'pi1: modes and owners could not be corrected.' } });
+  });
 });

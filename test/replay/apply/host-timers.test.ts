@@ -1,5 +1,6 @@
 /** What a host needs to work by itself: passwords and tokens of the user, of the host or of another one, and its turn. */
-import { expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
+import { forgetKnown, hideKnown } from '../../../src/base/secrets/known.ts';
 import { COPIES } from '../../../src/etcd/host-timers.ts';
 import { BOOT } from '../../../src/hosts/scripts/boot.ts';
 import { COPY_FILE } from '../../../src/plan/host-copies.ts';
@@ -10,6 +11,8 @@ import type { ApplyContext } from '../../../src/replay/options.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { answeringHost } from '../../hosts/answering-host.ts';
 import { formatOutcome, settle } from '../outcome.ts';
+
+afterEach(forgetKnown);
 
 /** Text by path. */
 type Files = Record<string, string>;
@@ -44,7 +47,7 @@ async function setUp(
   };
   const files: HostTimerFiles = { files: [{ path: COPY_FILE, text: '', mode: 0o755 }], start: [] };
   await Promise.all(names.map((host) => work(context as ApplyContext, { host, ...files } as never)));
-  return { installed, most };
+  return { installed, most, touched: [...(context.touched ?? [])] };
 }
 
 it.each<[string, Record<string, Files>, given: string | undefined, used: string]>([
@@ -60,7 +63,8 @@ it.each<[string, Record<string, Files>, given: string | undefined, used: string]
 it('a host without secrets for copies gets all of another host’s, in a folder for root alone', async () => {
   const secrets = { password: 'pw-1234', 'ssh-key': 'key-1234', known_hosts: 'nas-1234' };
   const files = Object.fromEntries(Object.entries(secrets).map(([name, text]) => [`${COPIES.folder}/${name}`, text]));
-  const { installed } = await setUp(setUpHostSnapshots, { pi1: {}, pi2: files });
+  const { installed, touched } = await setUp(setUpHostSnapshots, { pi1: {}, pi2: files });
+  expect([touched, hideKnown('key-1234', '*')]).toEqual([['pi1'], '*']);
   expect(installed.pi1).toContain(`folder\t0700\troot\troot\t${COPIES.folder}\n`);
   expect(installed.pi1?.match(/\w+-1234/g)?.sort()).toEqual(Object.values(secrets).sort());
 });
@@ -74,6 +78,7 @@ it('copies to a disk fail only if every host reports that it has none', async ()
   const copied = { [COPIES.result]: 'copies: ok 1700000000 Copied.' };
   await expect(setUp(setUpHostSnapshots, { pi1: absent, pi2: absent, pi3: absent })).rejects.toMatchObject({
     message: 'No host has a disk of its own at /mnt/usb, so nothing is copied.',
+    next: [expect.any(String), `sudo ${COPY_FILE} begin`],
   });
   await setUp(setUpHostSnapshots, { pi1: absent, pi2: absent, pi3: copied });
   // Another host may have the disk, and is set up later.

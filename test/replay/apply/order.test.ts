@@ -15,11 +15,12 @@ interface Given {
   atOnce?: boolean;
   /** By the failing step. */
   interrupts?: boolean;
-  isJournalFull?: boolean;
+  /** The state of the entry that it cannot take. */
+  journalRefuses?: string;
 }
 
 /** @param ids `KIND:HOST`, of a cluster of m1, m2 and m3 that has no quorum */
-async function apply(ids: string[], { fails = [], atOnce, interrupts, isJournalFull }: Given = {}) {
+async function apply(ids: string[], { fails = [], atOnce, interrupts, journalRefuses }: Given = {}) {
   const { servers } = await serveChanging([{ leader: 0 }, { leader: 0 }, { leader: 0 }]);
   const hosts = servers.map(({ port }, at) => ({
     name: `m${at + 1}`,
@@ -49,7 +50,7 @@ async function apply(ids: string[], { fails = [], atOnce, interrupts, isJournalF
       read: async () => ({ rotation: { atOnce } }),
       saveUnreadTrust: async () => undefined,
       async journal(entry: { state: string }) {
-        if (isJournalFull && entry.state === 'failed') throw new Error('ENOSPC');
+        if (entry.state === journalRefuses) throw new Error('ENOSPC');
         journal.push(entry);
       },
     },
@@ -79,12 +80,75 @@ describe('a step', () => {
   });
 
   it('keeps its own error if the journal cannot take it', async () => {
-    const { end } = await apply(['mend:m1'], { fails: ['m1'], isJournalFull: true });
+    const { end } = await apply(['mend:m1'], { fails: ['m1'], journalRefuses: 'failed' });
     expect(end).toMatchObject({ error: { what: 'm1 fails.' } });
+  });
+
+  it.each(['started', 'done'])('ends the run if the journal cannot take that it is %s', async (journalRefuses) => {
+    await expect(apply(['mend:controller'], { journalRefuses })).rejects.toThrow('ENOSPC');
   });
 
   it('of another operation is a defect', async () => {
     const { end } = await apply(['drill-pause:m1']);
     expect(end).toMatchObject({ error: { code: 'bug', what: 'No step for drill-pause.' } });
+  });
+});
+
+describe('the course of steps', () => {
+  /** @param ids `KIND:HOST:ROUND` @returns "+id" where a step begins and "-id" where it ends */
+  async function trace(ids: string[], state = 'stopped', takeOver: string[] = []) {
+    const course: string[] = [];
+    const step = async (_: unknown, { id }: { id: string }) => {
+      course.push(`+${id}`);
+      await new Promise(setImmediate);
+      course.push(`-${id}`);
+    };
+    const actions = ids.map((id) => {
+      const [kind, host, round] = id.split(':');
+      return { id, kind, host, round: round && Number(round), commands: [], files: [], leaves: [] };
+    });
+    await applyPlan({
+      plan: { state, actions },
+      operation: {
+        steps: Object.fromEntries(actions.map(({ kind }) => [kind, step])),
+        beforeRound: async (_: unknown, round: number) => void course.push(`(${round})`),
+      },
+      takeOver,
+      transports: new Map([['b', answeringHost('b', () => ({}))]]),
+      touched: new Set(),
+      state: { journal: async () => undefined },
+      emit() {},
+      signal: new AbortController().signal,
+      now: () => 0,
+    } as unknown as ApplyContext);
+    return course.join(' ');
+  }
+
+  it('has this machine first, then the archives, then the hosts', async () => {
+    expect(await trace(['mend:a', 'send-archive:a', 'mend:controller'])).toBe(
+      '+mend:controller -mend:controller +send-archive:a -send-archive:a (1) +mend:a -mend:a',
+    );
+  });
+
+  it('has a take-over before all else of its round, and once', async () => {
+    expect(await trace(['mend:a', 'stop-foreign:b'], 'stopped', ['b'])).toBe(
+      '(1) +stop-foreign:b -stop-foreign:b +mend:a -mend:a',
+    );
+  });
+
+  it('has rounds by their numbers, each announced to the operation', async () => {
+    expect(await trace(['mend:a:10', 'mend:b:2', 'mend:c:0'])).toBe(
+      '(0) +mend:c:0 -mend:c:0 (2) +mend:b:2 -mend:b:2 (10) +mend:a:10 -mend:a:10',
+    );
+  });
+
+  it.each(['stopped', 'running'])('of a %s cluster measures a disk last, beside the files', async (state) => {
+    expect(await trace(['files:a', 'measure-disk:a', 'mend:a'], state)).toBe(
+      '(1) +mend:a -mend:a +files:a +measure-disk:a -files:a -measure-disk:a',
+    );
+  });
+
+  it('of a running cluster has hosts without a restart at once', async () => {
+    expect(await trace(['mend:a', 'mend:b'], 'running')).toBe('(1) +mend:a +mend:b -mend:a -mend:b');
   });
 });

@@ -52,6 +52,11 @@ describe('a member under systemd', () => {
     expect(await control.state(transport)).toBe(text);
   });
 
+  it('has a state although systemd leaves out values', async () => {
+    const { control, transport } = world(systemd, { [SHOW]: { stdout: 'Result=success\n' } });
+    expect(await control.state(transport)).toBe('unknown (?)');
+  });
+
   it('that does not start is reported with its state, its errors and its log', async () => {
     const { control, transport } = world(systemd, {
       [START]: { code: 1, stderr: 'Job failed.\n' },
@@ -60,6 +65,7 @@ describe('a member under systemd', () => {
     });
     await expect(control.start(transport, { restart: false, timeoutMs: 9_999 })).rejects.toMatchObject({
       code: 'start',
+      message: 'pi1: etcd did not start.',
       host: 'pi1',
       why: 'systemd says: failed (failed), result exit-code, 5 restarts.',
       evidence: ['Job failed.', 'first', 'last'],
@@ -85,6 +91,8 @@ describe('a member under systemd', () => {
     });
     await expect(control.stop(transport, { timeoutMs: 1_000 })).rejects.toMatchObject({
       code: 'remote',
+      message: 'pi1: etcd could not be stopped.',
+      host: 'pi1',
       step: 'stop',
       evidence: ['Job cancelled.'],
     });
@@ -120,5 +128,35 @@ describe('a member under OpenRC', () => {
 
   it('needs a layout with a service', () => {
     expect(() => getOpenrc({ confFile: '', dataDir: '' } as Parameters<typeof getOpenrc>[0])).toThrow(RangeError);
+  });
+});
+
+describe('a service manager with a log of its own', () => {
+  const command = (...words: string[]) => ({ script: '', args: [], label: words.join(' ') });
+  const fake: ServiceManager = {
+    name: 'fake',
+    start: command,
+    stop: (seconds) => command('stop', seconds),
+    show: command('show'),
+    logs: (count) => command('logs', count),
+    ownLog: command('own log'),
+    reasons: { 73: 'Too slow.' },
+  };
+  const answers = { show: { stdout: 'down\nmore\n' }, 'logs 20': { stdout: 'etcd' }, 'own log': { stdout: 'own' } };
+
+  it.each([
+    [73, 'Too slow.', ['etcd', 'own']],
+    [1, 'fake says: down.', ['etcd']],
+  ])('shows it only if the start timed out: exit status %i', async (code, why, evidence) => {
+    const { control, transport } = world(fake, { ...answers, 'start 180': { code } });
+    const started = control.start(transport, { restart: false, timeoutMs: 180_000 });
+    await expect(started).rejects.toMatchObject({ why, evidence });
+  });
+
+  it('has the reason of a failed stop by its exit status', async () => {
+    const { control, transport, ran } = world(fake, { 'stop 9': { code: 73 } });
+    await expect(control.stop(transport, { timeoutMs: 9_999 })).rejects.toMatchObject({ why: 'Too slow.' });
+    expect(await control.state(transport)).toBe('unknown');
+    expect(ran).toEqual(['stop 9 9999', 'show 15000']);
   });
 });

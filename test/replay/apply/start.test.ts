@@ -1,10 +1,14 @@
 /** Members that are started or restarted beside others, and what keeps a run from going on. */
 import { describe, expect, it, vi } from 'vitest';
+import { WizardError } from '../../../src/base/errors.ts';
 import type { Action } from '../../../src/plan/types.ts';
 import {
   assertMemberServes,
   assertQuorumWithout,
+  hasQuorum,
+  readMemberLogs,
   startMember,
+  startPrepared,
   startTogether,
 } from '../../../src/replay/apply/start.ts';
 import type { ApplyContext } from '../../../src/replay/options.ts';
@@ -153,4 +157,81 @@ it('a member has to answer with its new certificates before the next one gets th
     why: `It gave no reason. ${REST}`,
     next: ['etcd-wizard health lab'],
   });
+});
+
+it.each<[ChangingMember[], boolean]>([
+  [[{ leader: 0 }, {}], true],
+  [[{ leader: 0 }, { leader: 0 }], false],
+])('members %j have a quorum if one of them reads with it: %s', async (fakes, expected) => {
+  expect(await hasQuorum((await prepare(fakes)).context)).toBe(expected);
+});
+
+describe('the start of one member', () => {
+  /** @param logs of each member */
+  async function failWith(error: WizardError, logs: string[]) {
+    const { context } = await prepare([{}]);
+    const service = { ...context.service, start: () => Promise.reject(error), logs: async () => logs };
+    return startMember({ ...context, service }, start('m1')).catch((thrown: unknown) => thrown);
+  }
+
+  it.each(['start', 'restart'] as const)('is a %s of its service, which reads the trusted CAs', async (kind) => {
+    const { context } = await prepare([{}]);
+    const calls: unknown[] = [];
+    context.service.start = async (_, { restart }) => void calls.push({ restart });
+    context.state.saveUnreadTrust = async (...args) => void calls.push(args);
+    await startMember(context, { ...start('m1'), kind } as Start);
+    expect(calls).toEqual([{ restart: kind === 'restart' }, ['m1', false]]);
+  });
+
+  it('fails if this machine cannot record it', async () => {
+    const { context } = await prepare([{}]);
+    context.state.saveUnreadTrust = () => Promise.reject(new WizardError('state', 'The disk is full.'));
+    await expect(startMember(context, start('m1'))).rejects.toThrow('The disk is full.');
+  });
+
+  it('that fails keeps its error, with the lines of the log that are no routine', async () => {
+    const fields = { host: 'm1', step: 'start', why: 'It ended.' };
+    const cause = new WizardError('start', 'No start.', fields);
+    expect(await failWith(cause, ['odd', '{"level":"info"}'])).toMatchObject({
+      ...fields,
+      cause,
+      evidence: ['m1: odd'],
+    });
+  });
+
+  it('that fails without a reason has that of the log', async () => {
+    const error = await failWith(new WizardError('start', 'No start.'), ['bind: address already in use']);
+    expect(error).toMatchObject({ why: expect.stringMatching(/^\S.*port/) });
+  });
+
+  it.each(['connect', 'interrupted'] as const)('reads no logs after the error %s', async (code) => {
+    const error = new WizardError(code, 'It ended.');
+    expect(await failWith(error, ['odd'])).toBe(error);
+  });
+});
+
+it('prepared members are all waited for, also after one has failed', async () => {
+  const { context } = await prepare([{}, {}]);
+  context.service.start = async ({ host }) => {
+    await new Promise(setImmediate);
+    if (host === 'm1') throw new Error('No start.');
+  };
+  const done: string[] = [];
+  await startPrepared(context, [start('m1'), start('m2')], async (_, { host }, work) => {
+    await work();
+    done.push(host);
+  });
+  expect(done).toEqual(['m2']);
+});
+
+it('the last 40 lines are read of the logs of named members only', async () => {
+  const { context } = await prepare([{}, {}]);
+  context.service.logs = async (_, count) => [`${count} lines`];
+  expect(await readMemberLogs(context, ['m2'])).toEqual([{ host: 'm2', lines: ['40 lines'] }]);
+});
+
+it('an interruption ends the wait for an election', async () => {
+  const { context } = await prepare([{}, { leader: 0 }]);
+  const check = assertQuorumWithout({ ...context, signal: AbortSignal.abort() }, 'm1');
+  await expect(check).rejects.toMatchObject({ code: 'interrupted' });
 });

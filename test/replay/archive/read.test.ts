@@ -1,4 +1,4 @@
-import { gzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { readElfArch } from '../../../src/etcd/arch.ts';
 import { readArchive } from '../../../src/replay/archive/read.ts';
@@ -31,16 +31,22 @@ describe('a release archive', () => {
   const without = (program: string): Entry[] => usual().filter(({ name }) => name !== `${TOP}/${program}`);
   const REFUSED: [what: string, entries: Entry[], why: RegExp][] = [
     ['a path that climbs out', plus({ name: `${TOP}/../../etc/cron.d/x`, content: 'x' }), /leads out of the folder/],
-    ['an absolute path', plus({ name: '/etc/cron.d/x', content: 'x' }), /leads out of the folder/],
+    ['an absolute path', plus({ name: '/etc/cron.d/x', content: 'x' }), /"\/etc\/cron.d\/x", a path that leads out/],
     ['a link', plus({ name: `${TOP}/etcd-link`, type: 'symlink', linkname: '/etc' }), /holds a symlink/],
     [
       'a program that is a link',
       [...without('etcd'), { name: `${TOP}/etcd`, type: 'symlink', linkname: '/bin/sh' }],
       /holds a symlink/,
     ],
-    ['a hard link', plus({ name: `${TOP}/x`, type: 'link', linkname: '/etc/shadow' }), /holds a link/],
+    [
+      'a hard link',
+      plus({ name: `${TOP}/x`, type: 'link', linkname: '/etc/shadow' }),
+      /holds a link \("etcd-v.*\/x"\)/,
+    ],
     ['a device', plus({ name: `${TOP}/x`, type: 'character-device' }), /holds a character-device/],
     ['no etcd', without('etcd'), /holds no etcd in its first folder/],
+    ['a folder for etcd', [...without('etcd'), { name: `${TOP}/etcd/`, type: 'directory' }], /holds no etcd/],
+    ['a file in etcd', [...without('etcd'), { name: `${TOP}/etcd/x`, content: elf('amd64') }], /holds no etcd/],
     ['no etcdctl', without('etcdctl'), /holds no etcdctl/],
     ['no files', [], /holds no etcd or etcdctl/],
     ['etcd deeper down', [...without('etcd'), { name: `${TOP}/bin/etcd`, content: elf('amd64') }], /holds no etcd/],
@@ -50,7 +56,11 @@ describe('a release archive', () => {
       [...without('etcd'), { name: 'other/etcd', content: elf('amd64') }],
       /do not lie in one folder/,
     ],
-    ['a script for etcd', [...without('etcd'), { name: `${TOP}/etcd`, content: '#!/bin/sh\n' }], /no Linux program/],
+    [
+      'a script for etcd',
+      [...without('etcd'), { name: `${TOP}/etcd`, content: '#!/bin/sh\n' }],
+      /Its etcd is no Linux program/,
+    ],
     ['programs for arm64', usual(TOP, elf('arm64')), /Its etcd is for arm64, the profile says amd64/],
     ['programs for 32-bit ARM', usual(TOP, elf('arm')), /is for arm, the profile says amd64/],
     [
@@ -80,6 +90,29 @@ describe('a release archive', () => {
   ])('is refused when it is %s', async (_, spoil, why) => {
     const whole = await archive(usual(TOP, Buffer.concat([elf('amd64'), Buffer.from('a program '.repeat(2000))])));
     await expect(read(spoil(whole))).rejects.toMatchObject({ code: 'bad-input', why: expect.stringMatching(why) });
+  });
+});
+
+describe('an archive that holds too much', () => {
+  const why = 'It holds far more than an etcd release does.';
+
+  it('is refused by the size that an entry announces, before it is unpacked', async () => {
+    const header = gunzipSync(await archive([{ name: 'huge' }])).subarray(0, 512);
+    const announce = (size: number) => {
+      header.write(size.toString(8).padStart(11, '0'), 124);
+      const sum = header.fill(' ', 148, 156).reduce((total, byte) => total + byte, 0);
+      header.write(`${sum.toString(8).padStart(6, '0')}\0`, 148);
+      return read(gzipSync(header));
+    };
+    await expect(announce(2 ** 30 + 1)).rejects.toMatchObject({ why });
+    await expect(announce(2 ** 30)).rejects.toMatchObject({ why: 'It is cut off: it ends in the middle.' });
+  });
+
+  it('is refused from 10,001 entries on', async () => {
+    const header = gunzipSync(await archive([{ name: 'empty' }])).subarray(0, 512);
+    const repeat = (count: number) => read(gzipSync(Buffer.alloc(count * 512, header)));
+    await expect(repeat(10_001)).rejects.toMatchObject({ why });
+    await expect(repeat(10_000)).rejects.toMatchObject({ why: 'It holds no etcd or etcdctl in its first folder.' });
   });
 });
 

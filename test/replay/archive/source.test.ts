@@ -1,10 +1,10 @@
 /** Archives on the controller: a real web server, real files. */
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Resolved } from '../../../src/plan/controller-state.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import { RELEASES_URL, type ReleasedArch } from '../../../src/profile/releases.ts';
@@ -86,6 +86,7 @@ describe('an archive by URL', () => {
     expect(found.amd64).toMatchObject({ sha256: sum, version: '3.5.33', top: TOP, bytes: good.length });
     expect(await source.bytes('amd64')).toEqual(good);
     expect(await readdir(join(cacheDir, 'archives'))).toEqual([`${sum}.tar.gz`]);
+    expect((await stat(join(cacheDir, 'archives', `${sum}.tar.gz`))).mode & 0o777).toBe(0o600);
     expect(events).toEqual([{ type: 'note', text: `Fetching ${NAME} to this machine.` }]);
     await source.examine(needed, undefined);
     // Another run has the sum from what was recorded, and needs no server at all.
@@ -123,6 +124,7 @@ describe('an archive by URL', () => {
   ])('is not fetched from %s until its checksum is known', async (_, url, environment = {}) => {
     const refused = await examine({ url }, undefined, {}, environment);
     expect(refused).toMatchObject({ found: {}, findings: [{ id: 'archive-plain-http', severity: 'stop' }] });
+    expect(refused.findings[0]?.what).toMatch(/^http:\S+\.tar\.gz comes over plain http/i);
     expect(events).toEqual([]);
     await mkdir(join(cacheDir, 'archives'), { recursive: true });
     await writeFile(join(cacheDir, 'archives', `${sum}.tar.gz`), good);
@@ -241,4 +243,33 @@ describe('an archive on this machine', () => {
     expect(await refusal(entry)).toMatch(/does not say which version.*Set etcd\.version/);
     expect((await examine(entry, undefined, { version: '3.5.9' })).found.amd64).toMatchObject({ version: '3.5.9' });
   });
+});
+
+it('the refusal of an archive names its place, and what to do', async () => {
+  await writeFile(join(folder, 'a.tgz'), good);
+  const own = await archive(usual('my-etcd'));
+  const wrong = await archive(usual(TOP, elf('arm64')));
+  files.set('/own.tgz', own).set('/wrong.tgz', wrong);
+  const texts: string[] = [];
+  for (const entry of [
+    { url: `${base}/gone.tgz`, sha256: sum },
+    { url: `${base}/own.tgz`, sha256: sum },
+    { url: `${base}/own.tgz`, sha256: sumOf(own) },
+    { url: `${base}/wrong.tgz`, sha256: sumOf(wrong) },
+    { url: `${base}/v/other.tgz` },
+    { path: '~/a.tgz' },
+    { path: '~/a.tgz', sha256: sumOf(own) },
+    { path: '~/gone.tgz', sha256: sum },
+  ])
+    texts.push((await refusal(entry)).replaceAll(base, 'SERVER').replaceAll(/[0-9a-f]{64}/g, 'SUM'));
+  expect(texts).toMatchSnapshot();
+});
+
+it('a slow download reports its progress, and its end', async () => {
+  let now = 0;
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => (now += 3000));
+  onTestFinished(() => clock.mockRestore());
+  await examine({ url: `${base}/v/${NAME}`, sha256: sum });
+  const reasons = events.flatMap((event) => (event.type === 'waiting' ? event.reason : []));
+  expect([...new Set(reasons)]).toEqual([`${NAME}: 0 MiB`, `${NAME} is here`]);
 });

@@ -9,6 +9,7 @@ const member = (name: string, role: MemberHealth['role'], raftAppliedIndex: numb
 it.each<[string, MemberHealth[], string | undefined]>([
   ['a follower before the leader', [member('a', 'leader', 9), member('b', 'follower', 9)], 'b'],
   ['the leader if all others are down', [member('a', 'leader', 9), member('b', 'unknown', 9)], 'a'],
+  ['the leader before one that is cut off', [member('a', 'follower', 9, false), member('b', 'leader', 7)], 'b'],
   ['no learner', [member('a', 'learner', 9)], undefined],
   [
     'the member with the most data if the majority is lost',

@@ -1,11 +1,11 @@
 /** A member's data on its way into a file here. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { EndpointClient } from '../../../src/health/endpoint.ts';
 import type { TlsCredentials } from '../../../src/pki/types.ts';
-import { copySnapshot } from '../../../src/replay/snapshot/copy.ts';
+import { copySnapshot, publishCopy } from '../../../src/replay/snapshot/copy.ts';
 import { MemoryEtcd } from '../../commands/memory-etcd.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 
@@ -57,7 +57,7 @@ it.each<[string, (whole: Buffer) => Buffer]>([
 ])('is refused and deleted with %s', async (_, damage) => {
   const whole = etcd.formatSnapshot();
   etcd.formatSnapshot = () => damage(whole);
-  await expect(copy()).rejects.toMatchObject({ code: 'proof' });
+  await expect(copy()).rejects.toMatchObject({ code: 'proof', why: expect.stringMatching(/^\d.* have arrived/) });
   expect(readdirSync(folder)).toEqual([]);
 });
 
@@ -75,8 +75,27 @@ it('is not begun where a file is in the place of the folder', async () => {
 it('is not begun where it has no room', async () => {
   await expect(copy({ expectedBytes: 2 ** 60 })).rejects.toMatchObject({
     code: 'state',
-    message: expect.stringContaining('The disk is too full'),
+    message: expect.stringMatching(
+      `^The disk is too full: the snapshot needs \\d.* in ${folder}, which has \\d.* free\\.$`,
+    ),
     next: [expect.stringContaining('--to')],
   });
   expect(readdirSync(folder)).toEqual([]);
+});
+
+it('leaves other files alone, also that of a run that goes on', async () => {
+  const others = [`.etcd-wizard-snapshot.${process.pid}.ab`, 'lab.db'];
+  for (const name of others) writeFileSync(join(folder, name), 'kept');
+  const { path } = await copy();
+  expect(basename(path)).toMatch(new RegExp(`^\\.etcd-wizard-snapshot\\.${process.pid}\\.[0-9a-f]{8}$`));
+  expect(readdirSync(folder).sort()).toEqual([...others, basename(path)].sort());
+});
+
+it('can be read by the user only, under either name', async () => {
+  const target = { folder: join(folder, 'new'), folderOption: '--to', expectedBytes: 1 };
+  const readMode = (path: string) => statSync(path).mode & 0o777;
+  const made = await copy(target);
+  expect([target.folder, made.path].map(readMode)).toEqual([0o700, 0o600]);
+  expect(readMode(await publishCopy(made, 'lab.db', target))).toBe(0o600);
+  await expect(publishCopy(await copy(target), 'gone/lab.db', target)).rejects.toMatchObject({ code: 'state' });
 });
