@@ -38,3 +38,10 @@ it('settings are planned as they will be saved, if they go together', async () =
     home.format(await settle(build((file) => ({ ...file, etcd: { clientPort: 0, peerPort: 0 } })))),
   ).toMatchSnapshot();
 });
+
+it('every request names its profile as the user did', async () => {
+  for (const build of [buildRestart, buildDrill, buildSettings]) {
+    const request = await build(home.io(), await home.load(), './a b', { apply: (file: ProfileFile) => file });
+    expect(request.profileName).toBe('./a b');
+  }
+});

@@ -70,3 +70,31 @@ describe('a drill', () => {
     expect(stopsOf(plan(newWorld()))).toBe('drill-quorum');
   });
 });
+
+describe('the plan of a drill', () => {
+  it('gives the step the snapshot of its host, and keeps the cluster’s token', () => {
+    const world = healthyWorld();
+    const path = '/etc/etcd-wizard/snapshots/last';
+    factsOf(world, 'pi2').files[path] = rootFile(path, 'ok 1766000000 Saved.\nsaved 1766000000 20971520 /srv/a.db\n');
+    const { actions, resolved } = plan(world);
+    expect(actions[1]).toMatchObject({
+      why: 'It gets a folder of its own, and 20 MiB of data, listens on no network, and is removed again.',
+      snapshot: { path: '/srv/a.db', bytes: 20971520 },
+    });
+    expect(actions[2]).not.toHaveProperty('snapshot');
+    expect(actions[1]).not.toHaveProperty('path');
+    expect(resolved.token).toBe('homelab-fresh');
+  });
+
+  it('names a member that does not take part', () => {
+    const world = healthyWorld();
+    world.input.observed?.serving.pop();
+    expect(plan(world).findings[0]?.what).toBe('pi3 does not take part in the cluster now.');
+  });
+
+  it.each(['stacked', 'external'] as const)('mentions API servers only beside stacked members: %s', (topology) => {
+    const world = healthyWorld();
+    world.input.profile.topology = topology;
+    expect(plan(world).findings.some(({ id }) => id === 'drill-control-plane')).toBe(topology === 'stacked');
+  });
+});

@@ -88,7 +88,30 @@ describe('the renewal', () => {
   });
 });
 
+it('a renewal fails if the CA cannot sign after all', async () => {
+  const context = {
+    profile: profileOf(),
+    state: { read: async () => ({}) },
+    source: { inspect: async () => ({ findings: [], signs: 'now' }) },
+    authority: async () => ({ issue: () => Promise.reject(new Error('Wrong key.')) }),
+  };
+  const report: DrillReport = { restores: [], outages: [] };
+  await expect(tryRenewal(context as never, { host: 'controller' } as never, report)).rejects.toThrow('Wrong key.');
+});
+
 describe('the restore', () => {
+  it('takes the present data from the member of its own host', async () => {
+    const answer =
+      (etcd: MemoryEtcd): Answer =>
+      async (script, options) => {
+        Object.assign(etcd.members[0] ?? {}, { isDown: true });
+        if (script === PROBE_TOOLS) return { stdout: 'version 3.5.16\nfolder /var/tmp\n' };
+        await readInput(options);
+        return { stdout: 'hash 0 [{"HashKV":{"header":{"revision":9},"hash":77}}]\n' };
+      };
+    expect(await perform(tryRestore, { version: '3.5.16' }, answer)).toContain('type: restored');
+  });
+
   const snapshot = { path: '/srv/last.db', bytes: 4096, at: Date.UTC(2026, 10, 21) };
   const readInput = async ({ input }: ExecOptions) => (typeof input === 'function' ? buffer(input()) : undefined);
 

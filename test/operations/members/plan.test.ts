@@ -114,3 +114,57 @@ describe('a known fault of the present release', () => {
     expect(stopsOf(planMemberUpdate(world))).toBe(stops);
   });
 });
+
+describe('the steps of a change of members', () => {
+  const third = (world: World, fields: object) => Object.assign(world.input.observed?.members[2] ?? {}, fields);
+
+  it('are given the id and the URLs of the member', () => {
+    const world = lostMember();
+    third(world, { id: '255', clientUrls: ['https://first:2379', 'https://second:2379'] });
+    const peerUrl = 'https://10.0.31.1:2380';
+    expect(plan(world, 'pi3').actions.filter(({ kind }) => kind.startsWith('member-'))).toMatchObject([
+      { memberId: '255', clientUrl: 'https://first:2379', commands: ['etcdctl member remove ff'] },
+      { peerUrl, commands: [`etcdctl member add pi3 --peer-urls=${peerUrl} --learner`] },
+      { peerUrl },
+    ]);
+  });
+
+  it.each([
+    [[], undefined],
+    [['https://only:2379'], 'https://only:2379'],
+  ])('ask a leaving member with the client URLs %j at %s', (clientUrls, expected) => {
+    const world = lostMember();
+    third(world, { clientUrls });
+    const [removal] = plan(world, 'pi3').actions;
+    expect(removal?.kind === 'member-remove' && removal.clientUrl).toBe(expected);
+  });
+
+  it('do not count on a learner for the quorum', () => {
+    const world = healthyWorld();
+    Object.assign(world.input.observed?.members[1] ?? {}, { isLearner: true });
+    world.input.profile.hosts.splice(2);
+    world.input.facts.splice(2);
+    expect(planMembers(world, { leavingId: 'pi3' }).findings.map(({ why }) => why)).toContain(
+      'Then 1 of 1 is needed, so none may fail.',
+    );
+  });
+
+  it('do not count on a newcomer that never started, and promote it', () => {
+    const world = lostMember();
+    third(world, { name: '', clientUrls: [] });
+    const planned = planMembers(world, { joins: 'pi3' });
+    expect(steps(planned).at(-1)).toBe('3 member-promote pi3');
+    expect(planned.findings.map(({ why }) => why)).toContain(
+      'Until then 2 of 2 are needed, so none may fail, as now; afterwards 2 of 3 are needed, so 1 may fail.',
+    );
+  });
+
+  it.each([
+    ['go on for a newcomer that is listed already', { joins: 'pi3' }, ''],
+    ['do not replace a member', { joins: 'pi3', leavingId: 'pi3' }, 'release-breaks-members'],
+  ])('under a faulty release %s', (_, change, stops) => {
+    const world = healthyWorld();
+    for (const { host } of world.input.facts) on(host, { etcd: { path: '/usr/bin/etcd', version: '3.6.2' } })(world);
+    expect(stopsOf(planMembers(world, change)).split(' ')[0]).toBe(stops);
+  });
+});

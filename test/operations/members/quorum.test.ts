@@ -71,6 +71,13 @@ it.each<[string, string[], string[], Partial<MemberChange>, object]>([
     { taking: 'pi1 pi2' },
   ],
   ['one of two hosts joins', ['pi1', 'pi2', 'pi3'], ['pi4', 'pi5'], { joins: 'pi4' }, { taking: 'pi1 pi2 pi3 pi4' }],
+  [
+    'a member joins in the place of a learner',
+    ['pi1', 'pi2 learner'],
+    ['pi3'],
+    { leaves: { name: 'pi2' }, joins: 'pi3' },
+    { taking: 'pi1 pi3', leavingId: '2', leavingServes: expect.any(Boolean) },
+  ],
   ['an interrupted member joins again', ['pi1', 'pi2 learner'], [], { joins: 'pi2' }, { taking: 'pi1 pi2' }],
 ])('%s', async (_what, list, newcomers, change, expected) => {
   expect(await settle(list, newcomers, change)).toEqual(expected);

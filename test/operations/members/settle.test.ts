@@ -13,6 +13,14 @@ describe('a replaced member that has not got its vote yet', () => {
     expect(findLeaving(request, learner('10.0.31.1'), profile)).toBeUndefined();
   });
 
+  it.each([
+    ['', undefined],
+    ['pi3', '7'],
+  ])('leaves with a vote only if it has started: the name "%s"', (name, id) => {
+    const members = learner('10.0.31.1').map((each) => ({ ...each, name, isLearner: false }));
+    expect(findLeaving({ ...request, leaves: { name: '7' } }, members, profile)?.id).toBe(id);
+  });
+
   it('leaves if its host died, and another host takes its place', () => {
     expect(findLeaving(request, learner('10.0.31.9'), profile)?.id).toBe('7');
   });

@@ -1,4 +1,6 @@
 /** Which settings and which secret `notify` hands to its run. */
+import { writeFile } from 'node:fs/promises';
+import { Readable } from 'node:stream';
 import { afterEach, expect, it } from 'vitest';
 import { forgetKnown, hideKnown } from '../../../src/base/secrets/known.ts';
 import { buildRequest, type NotifyOptions } from '../../../src/operations/notify/run.ts';
@@ -57,4 +59,17 @@ it('a first plan counts on a secret, and the user’s own file is not changed', 
   expect((await build({ ...NTFY, dryRun: true })).notifySecret).toBe('');
   expect(await build(MAIL, SAVED, { isOwn: true })).not.toHaveProperty('edit');
   expect(home.format(await settle(build({ off: true }, SAVED, { isOwn: true })))).toMatchSnapshot();
+});
+
+it.each(['standard input', 'a file'])('a secret from %s is used without a question, and hidden', async (source) => {
+  const loaded = await home.load();
+  const file = `${home.path}/secret`;
+  await writeFile(file, 'tk_given\n', { mode: 0o600 });
+  const isFile = source === 'a file';
+  const stdin = Readable.from([isFile ? '' : 'tk_given\r\nmore\n']) as never;
+  const request = await buildRequest(home.io({ stdin }), loaded, 'lab', { ...NTFY, secretFile: isFile ? file : '-' });
+  expect((await runAround(request, ['healthy'])).requests).toMatchObject([
+    { notifySecret: 'tk_given', profileName: 'lab' },
+  ]);
+  expect(hideKnown('tk_given', '*')).toBe('*');
 });

@@ -4,7 +4,7 @@ import { createRenewal } from '../../../src/operations/renew/operation.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
 import { formatPlan } from '../../../src/plan/render.ts';
 import type { Plan } from '../../../src/plan/types.ts';
-import { carryOut, DAY, factsOf, healthyWorld, newWorld, stopMember, type World } from '../../plan/fixtures.ts';
+import { carryOut, DAY, factsOf, fakeCa, healthyWorld, newWorld, stopMember, type World } from '../../plan/fixtures.ts';
 import { planOperation } from '../plans.ts';
 
 const LIFE = 1825;
@@ -108,5 +108,27 @@ describe('a renewal', () => {
         remedy: expect.arrayContaining(['etcd-wizard replay homelab']),
       },
     ]);
+  });
+});
+
+describe('a renewal that cannot go on', () => {
+  it.each([
+    ['due', "etcd-wizard certs renew 'my lab'", false],
+    ['all', "etcd-wizard certs renew 'my lab' --all", true],
+  ] as const)('with "%s" is continued by %s', (renews, resume, beginsAnew) => {
+    expect(createRenewal('my lab', renews)).toMatchObject({ resume, beginsAnew });
+  });
+
+  it.each([
+    [undefined, 'pi2 has no certificates of homelab to renew.'],
+    [fakeCa('client', 'stranger'), 'The file of trusted CAs on pi2 is not as this cluster has it.'],
+  ])('names the one host whose trusted CA is missing or another one (%#)', (content, what) => {
+    const world = healthyWorld();
+    const { files } = factsOf(world, 'pi2');
+    const path = '/etc/etcd/ssl/ca.pem';
+    if (content === undefined) delete files[path];
+    else Object.assign(files[path] ?? {}, { content });
+    const remedy = [expect.any(String), 'etcd-wizard replay homelab'];
+    expect(renewed(world, 'all').findings).toContainEqual(expect.objectContaining({ what, remedy }));
   });
 });

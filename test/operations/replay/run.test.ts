@@ -27,6 +27,15 @@ it.each([
   },
 );
 
+it('--take-over takes hosts of the profile only', async () => {
+  expect((await build({ takeOver: ['pi2'] })).takeOver).toEqual(['pi2']);
+  await expect(build({ takeOver: ['pi8', 'pi2', 'pi9'] })).rejects.toMatchObject({
+    code: 'usage',
+    message: 'lab has no host pi8, pi9, which --take-over names.',
+    next: ['The hosts are: pi1, pi2'],
+  });
+});
+
 describe('the passphrase of a new CA', () => {
   const [GIVEN, TYPED] = ['a passphrase of a file', 'a passphrase as typed'];
   it.each([

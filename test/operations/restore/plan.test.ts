@@ -129,3 +129,53 @@ describe('a restore', () => {
     expect(planned.findings[0]?.remedy).toContain(command);
   });
 });
+
+describe('the steps of a restore', () => {
+  const find = (planned: Plan, kind: string) => planned.actions.find((action) => action.kind === kind);
+
+  it.each([
+    [false, '3.5.36'],
+    [true, '3.4.23'],
+  ])('keep the revision with Kubernetes %s and etcd %s', (kubernetes, version) => {
+    const world = stoppedWorld();
+    for (const facts of world.input.facts) facts.etcd = { path: '/usr/bin/etcd', version };
+    expect(find(plan(world, { kubernetes }), 'snapshot-restore')).toMatchObject({
+      token: 'homelab-restored',
+      flags: [
+        ...['--name', 'pi1', '--initial-cluster'],
+        'pi1=https://10.0.11.1:2380,pi2=https://10.0.21.1:2380,pi3=https://10.0.31.1:2380',
+        ...['--initial-cluster-token', 'homelab-restored', '--initial-advertise-peer-urls', 'https://10.0.11.1:2380'],
+      ],
+    });
+  });
+
+  it('put the log where the profile has it', () => {
+    const planned = plan(newWorld({ etcd: { walDir: '/mnt/fast/wal' } }));
+    expect(find(planned, 'snapshot-place')).toMatchObject({
+      dataDir: '/var/lib/etcd/homelab',
+      walDir: '/mnt/fast/wal',
+    });
+  });
+});
+
+describe('the finding of a restore', () => {
+  const find = (world: World, restore: Partial<RestoreRequest> = {}) =>
+    plan(world, restore).findings.find(({ id }) => id === 'snapshot-restore');
+
+  it('has the time of the snapshot', () => {
+    const { what } = find(stoppedWorld(), { at: Date.UTC(2026, 5, 15, 12) }) ?? {};
+    expect(what).toMatch(/^All members get the data of revision 1234, 2026-06-1\d \d\d:\d\d/);
+  });
+
+  it.each([
+    [['pi1'], ['pi2', 'pi3']],
+    [['pi1', 'pi2'], ['pi3']],
+    [['pi1', 'pi2', 'pi3'], undefined],
+  ])('leaves out %j, which have the new data', (done, hosts) => {
+    const world = stoppedWorld();
+    for (const name of done)
+      for (const file of Object.values(factsOf(world, name).files))
+        file.content = file.content?.replace(/(CLUSTER_TOKEN=")[^"]*/, '$1homelab-restored');
+    expect(find(world)?.hosts).toEqual(hosts);
+  });
+});

@@ -1,7 +1,8 @@
 /** What a restore makes of a snapshot file and of the profile, before any host is asked. */
+import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { buildRequest, type RestoreOptions } from '../../../src/operations/restore/run.ts';
 import { formatPlan } from '../../../src/plan/render.ts';
@@ -10,7 +11,7 @@ import { ClusterState } from '../../../src/state/cluster.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { Home } from '../../commands/command.ts';
 import { MemoryEtcd } from '../../commands/memory-etcd.ts';
-import { healthyWorld } from '../../plan/fixtures.ts';
+import { healthyWorld, newWorld } from '../../plan/fixtures.ts';
 import { planOperation } from '../plans.ts';
 
 const home = new Home();
@@ -45,10 +46,43 @@ it.each<[string, string, RestoreOptions, string]>([
     'a token of the user’s own file',
     'etcd: { token: mine }',
     {},
-    'sets the cluster’s token, which a restore replaces.',
+    '/homelab.yaml sets the cluster’s token, which a restore replaces.',
   ],
 ])('refuses %s', async (_, more, options, message) => {
   await expect(request(more, options)).rejects.toThrow(message);
+});
+
+describe('the token of the restored cluster', () => {
+  const state = new ClusterState(io.paths.state, 'homelab');
+  const checksum = createHash('sha256')
+    .update(new MemoryEtcd(() => {}).formatSnapshot())
+    .digest('hex');
+  const BEGUN = { checksum, token: 'homelab-begun', begunAt: 7, command: 'go on', exchanges: true as const };
+  afterEach(() => state.saveRestore(undefined));
+
+  /** @returns what the restore records when it begins */
+  async function begin() {
+    const { operation, profileName } = await request('');
+    expect(profileName).toBe('homelab');
+    expect(planOperation(newWorld(), operation).actions[0]?.commands[0]).toContain(`restore ${NAME} `);
+    await operation?.begin?.({ state, emit() {} } as never, new Map());
+    return (await state.read()).restore;
+  }
+
+  it('is new for a first run', async () => {
+    const token = expect.stringMatching(/^homelab-[0-9a-f]{8}$/);
+    expect(await begin()).toEqual({ checksum, token, begunAt: expect.any(Number), command: expect.any(String) });
+  });
+
+  it('is that of an interrupted run with the same snapshot', async () => {
+    await state.saveRestore(BEGUN);
+    expect(await begin()).toMatchObject({ token: 'homelab-begun', begunAt: 7, exchanges: true });
+  });
+
+  it('is new for another snapshot, whose members may have lost their data all the same', async () => {
+    await state.saveRestore({ ...BEGUN, checksum: 'other' });
+    expect(await begin()).toMatchObject({ checksum, token: expect.not.stringContaining('begun'), exchanges: true });
+  });
 });
 
 it('refuses a snapshot without a known member once the cluster has data, unless told otherwise', async () => {

@@ -5,6 +5,7 @@ import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildRequest, type RevokeOptions } from '../../../src/operations/revoke/run.ts';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
 import type { IssuedLeaf } from '../../../src/pki/types.ts';
+import { identifyAuthority } from '../../../src/plan/revocation.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { settle } from '../../replay/outcome.ts';
@@ -55,6 +56,19 @@ describe('certs revoke', () => {
     for (const name of ['first', 'second'] as const) await state.clients.save(leaves[name]);
     await state.saveIssued({ 'pi1/client': issued('ofHost'), 'pi2/client': issued('root') });
     expect(await choose()).toEqual({ revoked: 'second ofHost first', tried: 'second', notes: [] });
+  });
+
+  it('records which CA has signed what it revokes', async () => {
+    const opened = new ClusterState(home.paths.state, 'lab');
+    await (await build({ certificate: [at('first')] })).operation?.open?.(opened);
+    const authorities = [identifyAuthority(inspectCertificate(caPem))];
+    expect(opened.revocation?.certificates).toMatchObject([{ client: 'app', authorities }]);
+  });
+
+  it('takes only the first certificate of a host’s file', async () => {
+    const certificatePem = leaves.ofHost.certificatePem + leaves.second.certificatePem;
+    await state.saveIssued({ 'pi1/client': { certificatePem, keySha256: '' } });
+    expect((await choose({ certificate: [at('ofHost')] })).revoked).toBe('ofHost');
   });
 
   it('takes a certificate from a file, whose key cannot be tried out', async () => {

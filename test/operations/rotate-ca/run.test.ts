@@ -65,6 +65,19 @@ describe('a change of CAs', () => {
     expect(home.format((await runAround(await build(), [twice])).end)).toMatchSnapshot();
   });
 
+  it('names the profile in every phase, and leaves its section alone unless another one is given', async () => {
+    const request = await build();
+    const { requests } = await runAround(request, [passPhase, 'declined']);
+    expect([request, ...requests].map(({ profileName, edit }) => [profileName, edit])).toEqual(
+      Array(3).fill(['lab', undefined]),
+    );
+  });
+
+  it('names the cluster if the given section is wrong', async () => {
+    const { end } = await runAround(await build({ ca: { peers: 'some' } as never }), []);
+    expect(home.format(end)).toContain('lab with this CA');
+  });
+
   it('writes another section into a saved profile alone', async () => {
     const ca = { source: 'self-signed', peers: 'separate' } as const;
     const [request] = (await runAround(await build({ ca }), ['declined'])).requests;

@@ -1,7 +1,8 @@
 /** What a run writes into a saved profile and when, and the secrets that it reads from files. Its plans are given. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import { forgetKnown } from '../../../src/base/secrets/known.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
@@ -9,6 +10,7 @@ import { convergeOverSsh, loadSecretFiles } from '../../../src/operations/shared
 import type { RunContext } from '../../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
 import { openProfile } from '../../../src/profile/store.ts';
+import type { ConvergeOptions } from '../../../src/replay/options.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { MemoryCluster } from '../../commands/memory-cluster.ts';
 
@@ -88,5 +90,68 @@ it('secrets of files replace those of the environment, one by one', async () => 
   expect(secrets).toEqual({
     ...{ sudoPassword: 'file-4', sshPassword: 'file-5', caPassphrase: 'file-6' },
     vault: { token: 'file-1', byVariable: { [PI1]: 'file-2', [PI2]: 'given-3' } },
+  });
+});
+
+it.each([
+  [false, 'etcd-wizard plan lab'],
+  [true, 'Fix that, then run the same command again.'],
+])('a stopped run with a change of the profile: %s, ends with "%s"', async (isChanged, last) => {
+  for (const host of Object.values(cluster.hosts)) host.refusesLogins = true;
+  const request = {
+    profile: await openProfile(io, join(cluster.path, 'lab.yaml')),
+    profileName: 'lab',
+    ...(isChanged && { edit: { apply: (file: ProfileFile) => file, when: 'planned' as const } }),
+  };
+  const run = { interaction: {}, emit() {}, signal: new AbortController().signal } as unknown as RunContext;
+  const error = await convergeOverSsh(io, request, { acceptNewHostKeys: true }, run).catch((thrown: unknown) => thrown);
+  expect(error).toMatchObject({ code: 'preflight', next: expect.arrayContaining([last]) });
+});
+
+describe('the options of a run', () => {
+  const COPIES = 'snapshots: { every: 1d, copies: { to: /mnt/usb } }';
+  const ARCHIVE = 'etcd: { install: archive, archives: [{ arch: arm64, path: /srv/etcd-v3.5.33-linux-arm64.tar.gz }] }';
+
+  /** @returns what its operation is given, as `open` has left it */
+  async function settle(more: string, request: object = {}, changes: object = {}): Promise<ConvergeOptions> {
+    await cluster.configure(more);
+    for (const host of Object.values(cluster.hosts)) host.refusesLogins = true;
+    let given: unknown;
+    const opened = {
+      async settle(options: unknown) {
+        given = options;
+        throw new WizardError('quorum', 'It ends here.');
+      },
+    };
+    const profile = await openProfile(io, join(cluster.path, 'lab.yaml'));
+    const whole = { profile, profileName: 'lab', operation: { open: async () => opened }, ...request };
+    const run = { interaction: {}, emit() {}, signal: new AbortController().signal };
+    const running = convergeOverSsh({ ...io, ...changes }, whole as never, { acceptNewHostKeys: true }, run as never);
+    await expect(running).rejects.toThrow('It ends here.');
+    return given as ConvergeOptions;
+  }
+
+  it('name the user in locks, and have no archives or secrets that the profile does not need', async () => {
+    const { lockOwner, archives, copySecrets } = await settle('');
+    expect([lockOwner, archives, copySecrets]).toEqual([`me@${hostname()} (pid ${process.pid})`, undefined, undefined]);
+  });
+
+  it('have a source for a single archive', async () => {
+    expect((await settle(ARCHIVE)).archives).toHaveProperty('examine');
+  });
+
+  it('have the secrets for copies of the request, else those of this machine', async () => {
+    await cluster.state.copies.save({ password: 'kept\n' });
+    expect((await settle(COPIES)).copySecrets).toEqual({ password: 'kept\n' });
+    const copySecrets = { password: 'given\n' };
+    expect((await settle(COPIES, { copySecrets })).copySecrets).toEqual(copySecrets);
+  });
+
+  it.each([
+    [true, false, true],
+    [true, true, false],
+    [false, false, false],
+  ])('in a terminal: %s, with --json: %s, wait for certificates: %s', async (interactive, json, expected) => {
+    expect((await settle('', {}, { interactive, flags: { json } })).waitsForCertificates).toBe(expected);
   });
 });

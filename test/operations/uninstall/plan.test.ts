@@ -117,3 +117,24 @@ describe('uninstall', () => {
     ]);
   });
 });
+
+describe('the warning that the cluster ends', () => {
+  it('leaves out a host of another cluster, which a note names', () => {
+    const world = healthyWorld();
+    for (const file of Object.values(factsOf(world, 'pi2').files))
+      file.content = file.content?.replaceAll('homelab', 'other');
+    expect(plan(world).findings).toMatchObject([
+      { id: 'cluster-ends', hosts: ['pi1', 'pi3'] },
+      { what: 'pi2 belongs to the cluster other, and is left alone.' },
+    ]);
+  });
+
+  it('leaves out a member that never had data, whose empty folder stays', () => {
+    const world = healthyWorld();
+    const facts = factsOf(world, 'pi1');
+    facts.etcdProcesses = [];
+    for (const folder of Object.values(facts.dataDirs)) Object.assign(folder, { hasWal: false, empty: true });
+    expect(ids(plan(world))).toEqual(['cluster-ends pi2,pi3']);
+    expect(steps(plan(world))).not.toContain('/var/lib/etcd/homelab');
+  });
+});

@@ -1,7 +1,9 @@
 /** What `upgrade` asks of its run, and what it does if that fails. */
-import { describe, expect, it } from 'vitest';
+import { readdir } from 'node:fs/promises';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ErrorCode, WizardError } from '../../../src/base/errors.ts';
 import { buildRequest, type UpgradeOptions } from '../../../src/operations/upgrade/run.ts';
+import { MemoryEtcd } from '../../commands/memory-etcd.ts';
 import { settle } from '../../replay/outcome.ts';
 import { type FakeEnd, RequestHome, runAround } from '../request-home.ts';
 
@@ -45,6 +47,34 @@ describe('an upgrade', () => {
       saves: edit && `${JSON.stringify(edit.apply(file).etcd ?? {})} when ${edit.when}`,
     }));
     expect(home.format({ runs, ...shown })).toMatchSnapshot();
+  });
+
+  it('saves the data once, into the named folder, and says where', async () => {
+    const etcd = new MemoryEtcd(() => undefined);
+    onTestFinished(async () => void (await etcd.stop()));
+    const hosts = `hosts: [{ name: pi1, address: 127.0.0.1, clientPort: ${await etcd.start('pi1')} }]`;
+    // No machine has this release, so none tries the snapshot out.
+    for (const member of etcd.members) member.version = '3.9.1';
+    await home.state.saveAdopted({ pi1: { settings: {} } }, 1);
+    const request = await buildRequest(home.io(), await home.load(ARCHIVE, { hosts }), 'lab', {
+      ...TO,
+      snapshots: '~/kept',
+    });
+    const beginTwice: FakeEnd = async ({ operation, profile: { profile } }, run) => {
+      for (const _ of [1, 2]) await operation?.begin?.({ ...run, profile, state: home.state } as never, new Map());
+      return { outcome: 'healthy', summary: [] };
+    };
+    const { end, notes } = await runAround(request, [beginTwice]);
+    const [name] = await readdir(`${home.path}/kept`);
+    expect(end).toMatchObject({ summary: ['The data as it was before:', `  ${home.path}/kept/${name}`] });
+    expect(notes.filter((note) => note === '(snapshot)')).toHaveLength(1);
+  });
+
+  it('is undone under the name of its profile, also after an error without a reason', async () => {
+    const failure: FakeEnd = () => Promise.reject(new WizardError('partly-applied', 'It ended.'));
+    const { requests, end } = await runAround(await build(ARCHIVE, TO), [failure, 'healthy']);
+    expect(requests.map(({ profileName }) => profileName)).toEqual(['lab', 'lab']);
+    expect(end).toMatchObject({ error: { why: 'All members have the etcd of before again.' } });
   });
 
   it('is not undone after an interruption', async () => {
