@@ -44,6 +44,16 @@ describe('hosts from ~/.ssh/config', () => {
     expect(warnings).toEqual([]);
   });
 
+  it('takes an address as an alias without naming a member after it, and leaves out the own user', async () => {
+    write('config', 'Host 10.0.11.1', '  User me', 'Host pi+1', '  HostName 10.0.11.2');
+    expect(await listHosts()).toEqual({
+      hosts: [
+        { from: '~/.ssh/config', host: { name: '', address: '10.0.11.1', dnsNames: [], ssh: { host: '10.0.11.1' } } },
+      ],
+      warnings: ['"pi+1" of ~/.ssh/config cannot be a host’s name here.'],
+    });
+  });
+
   it('warns about names without a usable address and about ProxyCommand, and omits git servers', async () => {
     write(
       'config',
@@ -89,6 +99,29 @@ describe('hosts from known_hosts', () => {
       '1 entry of known_hosts is hashed, so its host name cannot be read.',
       'Named in known_hosts without an address: nas.lan. Type a name to resolve it.',
     ]);
+  });
+
+  it.each([
+    [5, 'a, b, c, d, e'],
+    [6, 'a, b, c, d, e, …'],
+  ])('names five of %i hosts without an address', async (count, names) => {
+    write('known_hosts', ...[...'abcdef'].slice(0, count).map((name) => `${name} ${KEY}`));
+    expect((await listHosts()).warnings).toEqual([
+      `Named in known_hosts without an address: ${names}. Type a name to resolve it.`,
+    ]);
+  });
+
+  it('takes only names with a dot as DNS names, and counts hashed entries', async () => {
+    write('known_hosts', `pi1,pi1.home,10.0.11.1 ${KEY}`, `|1|c2FsdA==|aGFzaA== ${KEY}`, `|1|c2FsdB==|aGFzaA== ${KEY}`);
+    expect(await listHosts()).toEqual({
+      hosts: [{ from: 'known_hosts', host: { name: 'pi1', address: '10.0.11.1', dnsNames: ['pi1.home'], ssh: {} } }],
+      warnings: ['2 entries of known_hosts are hashed, so their host names cannot be read.'],
+    });
+  });
+
+  it('warns about a file that cannot be read', async () => {
+    mkdirSync(join(home, '.ssh/known_hosts'));
+    expect(await listHosts()).toEqual({ hosts: [], warnings: [expect.stringContaining('EISDIR')] });
   });
 
   it('says so when no host is known', async () => {

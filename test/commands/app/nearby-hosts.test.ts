@@ -52,3 +52,23 @@ test('lists the hosts of /etc/hosts with all their names, without this computer 
     { name: 'nas', address: '10.0.0.8', dnsNames: [], ssh: {} },
   ]);
 });
+
+test('takes indented lines, and leaves out what is no name', () => {
+  const hosts = parseHostsFile(`  10.0.0.7 pi1\n10.0.0.8 ${'a'.repeat(64)} ok\n10.0.0.9\n`);
+  expect(hosts.map(({ from, host }) => `${from} ${host.address} ${host.name}`)).toEqual([
+    '/etc/hosts 10.0.0.7 pi1',
+    '/etc/hosts 10.0.0.8 ok',
+  ]);
+});
+
+test('lists a hundred addresses of a long file, with names that come later, too', () => {
+  const lines = Array.from({ length: 101 }, (_, index) => `10.0.1.${index} pi${index}`);
+  const hosts = parseHostsFile([...lines, '10.0.1.0 late.home'].join('\n'));
+  expect([hosts.length, hosts[0]?.host.dnsNames]).toEqual([100, ['late.home']]);
+});
+
+test('knows a Raspberry Pi by an address in capitals', () => {
+  expect(parseNeighbours('10.0.0.7  DC-A6-32-0A-0B-0C')).toEqual([
+    { from: 'this network', model: 'Raspberry Pi', host: { name: '', address: '10.0.0.7', dnsNames: [], ssh: {} } },
+  ]);
+});

@@ -1,10 +1,15 @@
 /** What the wizard is told of a host as soon as its address is typed, for hosts in memory. */
-import { expect, it } from 'vitest';
+import { connect, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { probeHost } from '../../../src/commands/app/probe-host.ts';
+import { createAppServices } from '../../../src/commands/app/services.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
+import { plainServer } from '../../health/servers.ts';
 import { process as etcdProcess, record } from '../../hosts/discovery/report.ts';
 import { HostedHome } from '../hosted-home.ts';
 import { listFacts } from '../living-facts.ts';
+import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
 const home = new HostedHome(['pi1']);
 const { pi1 } = home.hosts;
@@ -58,3 +63,46 @@ it('names its system, what is in the way, and the addresses that others can reac
   // A busy machine answers late.
   await expect(shown.join('\n').replaceAll(/clock [+−]0\.\d s/g, 'clock +0.0 s')).toMatchFileSnapshot('probe-host.txt');
 });
+
+it.each<[string, Parameters<typeof probeHost>[4], boolean]>([
+  ['ends with the test if the host is not watched', undefined, false],
+  ['of a watched host ends with the signal, which is no loss', vi.fn(), true],
+])('the connection %s', async (_, onLost, isKept) => {
+  const { port, sockets } = await relay();
+  const stop = new AbortController();
+  await probeHost(io, at(port), questions, stop.signal, onLost);
+  if (isKept) expect(sockets.map(({ destroyed }) => destroyed)).toEqual([false]);
+  if (isKept) stop.abort();
+  await vi.waitFor(() => expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true]), { timeout: 10_000 });
+  if (onLost) expect(onLost).not.toHaveBeenCalled();
+});
+
+it('tells the app of a watched host that is unplugged', async () => {
+  const { port, sockets } = await relay();
+  const lost = new Promise((resolve) => {
+    const { signal } = new AbortController();
+    void createAppServices(fakeIo(home.path))
+      .probeHost(at(port), CAUTIOUS, signal, resolve)
+      .then(() => sockets[0]?.destroy());
+  });
+  expect(await lost).toEqual({
+    state: 'failed',
+    what: 'it was there, and is gone now',
+    why: 'The connection ended: the host is unplugged or switched off, or the network is down. You can carry on meanwhile.',
+    next: [],
+  });
+});
+
+const at = (port: number) => ({ name: 'pi1', address: '10.0.11.1', ssh: { host: '127.0.0.1', port, user: 'root' } });
+
+/** A port in front of the host, whose connections the test sees. */
+async function relay() {
+  pi1.records = FACTS;
+  const sockets: Socket[] = [];
+  const server = await plainServer((socket) => {
+    sockets.push(socket);
+    pipeline(socket, connect(pi1.port, '127.0.0.1'), socket, () => socket.destroy());
+  });
+  onTestFinished(async () => void (await server.close()));
+  return { port: server.port, sockets };
+}

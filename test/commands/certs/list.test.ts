@@ -1,5 +1,6 @@
 /** `certs list` with certificates of all ages on hosts in memory. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { MemoryCluster } from '../memory-cluster.ts';
@@ -63,4 +64,43 @@ it('reports a change of the CA that is under way, also in JSON', async () => {
   expect(await cluster.show(LIST)).toMatch(
     /\nThe CA is being replaced: phase 1 of 3,.* certs rotate-ca \.\/lab\.yaml\n/s,
   );
+});
+
+it('exits with 6 for a host that cannot be read, and names it and the reminder in JSON', async () => {
+  await certify(pi1, { server: 0, peer: 0, client: 0 });
+  pi2.refusesLogins = true;
+  const { code, stdout } = await cluster.run([...LIST.split(' '), '--json', '--ics', 'etcd.ics'], {
+    withoutTranscript: true,
+  });
+  const { certificates, notLookedAt, reminder, ...rest } = JSON.parse(stdout);
+  expect([code, rest]).toEqual([6, { clients: expect.any(Array) }]);
+  expect(notLookedAt).toEqual([
+    { host: 'pi2', what: expect.stringContaining('does not let'), why: expect.stringContaining('There was no key') },
+  ]);
+  expect(certificates).toContainEqual(expect.objectContaining({ host: 'pi1', notAfter: expect.stringMatching(/Z$/) }));
+  expect(reminder).toEqual({ file: join(cluster.path, 'etcd.ics'), date: expect.stringMatching(/^\d{4}-\d\d-\d\d$/) });
+  const calendar = (await readFile(reminder.file, 'utf8')).replaceAll('\r\n ', '');
+  for (const part of [reminder.date.replaceAll('-', ''), ' ./lab.yaml', hostname()]) expect(calendar).toContain(part);
+  expect((await stat(reminder.file)).mode & 0o777).toBe(0o644);
+});
+
+it('gives the reminder of each cluster an id of its own, by the token that it runs with', async () => {
+  const readId = async () => {
+    await cluster.show(`${LIST} --ics etcd.ics`);
+    return /^UID:.*/m.exec(await readFile(join(cluster.path, 'etcd.ics'), 'utf8'))?.[0];
+  };
+  const ids = [await readId()];
+  await cluster.configure('etcd: { token: written }');
+  ids.push(await readId());
+  await cluster.state.saveResolved({ token: 'decided' });
+  ids.push(await readId(), await readId());
+  expect([new Set(ids).size, ids[2]]).toEqual([3, ids[3]]);
+});
+
+it('blames no host for an interruption', async () => {
+  const { stdout } = await cluster.run(['certs', 'list', './lab.yaml', '--json'], {
+    signal: AbortSignal.abort(),
+    withoutTranscript: true,
+  });
+  expect(JSON.parse(stdout).error.code).toBe('interrupted');
 });

@@ -2,10 +2,12 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
+import { createAppServices } from '../../../src/commands/app/services.ts';
 import { createCsr } from '../../../src/pki/leaf.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { CA, signBy } from '../../ca/vault/canned-vault.ts';
 import { leafSpec, makeCertificate, NOW, rootSpec } from '../../pki/certificates.ts';
+import { fakeIo } from '../app/fake-io.ts';
 import { HostedHome } from '../hosted-home.ts';
 
 const home = new HostedHome([]);
@@ -65,4 +67,18 @@ it('counts what is missing, takes what can be used, and names the rest', async (
     'root.pem',
     'server.pem',
   ]);
+});
+
+it('tells the app how many are missing, and takes the files that are typed there', async () => {
+  const printed: string[] = [];
+  const services = createAppServices(fakeIo(home.path, {}, { out: (line: string) => printed.push(line) }));
+  const readProgress = async () => (await services.listCertificates(at('lab.yaml'))).pendingRequests;
+  await state.requests.save(await Promise.all([SERVER, PEER].map(createCsr)), { stamp: 'S', profileArg: 'lab' });
+  expect(await readProgress()).toBe('2 of 2 certificates are still missing');
+  for (const name of ['server', 'peer']) await writeFile(at(`my ${name}.pem`), await sign(`pi1-${name}.csr`));
+  await services.importCertificates(at('lab.yaml'), '~/my server.pem, ');
+  expect(await readProgress()).toBe('1 of 2 certificates is still missing');
+  await services.importCertificates(at('lab.yaml'), '~/my peer.pem');
+  expect(await readProgress()).toBe('All 2 certificates from the external CA are here; a replay installs them');
+  expect(printed).toEqual([]);
 });

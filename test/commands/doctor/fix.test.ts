@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
 import { diagnoseEvidence } from '../../../src/commands/doctor/diagnosis.ts';
 import { applyFixes } from '../../../src/commands/doctor/fix.ts';
+import type { Evidence } from '../../../src/doctor/evidence.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
+import type { Finding } from '../../../src/doctor/types.ts';
 import type { Fix } from '../../../src/operations/repair/operation.ts';
 import { broken, down } from '../../doctor/rules/break.ts';
 
@@ -28,4 +31,37 @@ it('repeats a replay for a drop-in that comes under suspicion only after the fir
   );
   expect(runs).toBe(2);
   expect(fixes.map(({ remediation }) => remediation?.dropIns)).toEqual([[], [{ host: 'pi2', path: DROP_IN }]]);
+});
+
+const LIMIT = { id: 'fd-limit', certainty: 'proved', hosts: ['pi1'], fix: { words: [], commands: [], by: 'replay' } };
+
+it('goes on with the log lines since the fix, by the clock of each host', async () => {
+  const HOUR = 3_600_000;
+  const evidence = await broken(() => {});
+  const [pi1, pi2, pi3] = evidence.members;
+  Object.assign(pi1 ?? {}, { clock: undefined });
+  Object.assign(pi2?.clock ?? {}, { skewMs: 2 * HOUR });
+  Object.assign(pi3?.clock ?? {}, { skewMs: -2 * HOUR });
+  const [line] = explainText('remote error: tls: bad certificate', { now: 0 }).evidence.lines;
+  const logged = (host: string | undefined, hours?: number) =>
+    ({ ...line, host, text: `${host} ${hours}`, at: hours && Date.now() + hours * HOUR }) as Evidence['lines'][number];
+  const lines = [-1, 1].flatMap((hours) => ['pi1', 'pi2', 'pi3', undefined].map((host) => logged(host, hours)));
+  const first = diagnoseEvidence(evidence);
+  const choices: string[] = [];
+  const { now } = await applyFixes(
+    {
+      inspect: async () => ({ ...first, evidence: { ...evidence, lines: [...lines, logged('pi2')] } }),
+      run: async () => ({ outcome: 'healthy' }),
+    },
+    { evidence, diagnosis: { ...first.diagnosis, findings: [LIMIT as unknown as Finding] } },
+    { onRun: ({ run }) => void choices.push(run), onFailure: () => undefined },
+  );
+  expect(choices[0]).toBe('replay');
+  expect(now.evidence.lines.map(({ text }) => text)).toEqual([
+    'pi3 -1',
+    'pi1 1',
+    'pi3 1',
+    'undefined 1',
+    'pi2 undefined',
+  ]);
 });

@@ -1,0 +1,133 @@
+/** `doctor` for a saved cluster and for its endpoints, on hosts in memory. */
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { createAppServices } from '../../../src/commands/app/services.ts';
+import type { Finding } from '../../../src/doctor/types.ts';
+import { ClusterState } from '../../../src/state/cluster.ts';
+import { CAUTIOUS, fakeIo } from '../app/fake-io.ts';
+import type { CommandOptions } from '../command.ts';
+import { LivingCluster, type Moment } from '../living-cluster.ts';
+
+const cluster = new LivingCluster();
+const state = new ClusterState(join(cluster.path, '.local/state/etcd-wizard'), 'lab');
+const run = (line: string, options: CommandOptions = {}) =>
+  cluster.run(line.split(' '), { ...options, withoutTranscript: true });
+const forgetHealthy = () => rm(join(state.folder, 'last-healthy.json'), { force: true });
+const stop = async () => {
+  await cluster.etcd.halt('pi2');
+  cluster.refresh();
+};
+
+let built: Moment;
+beforeAll(async () => {
+  await run('replay lab --accept-new-host-keys --yes');
+  built = await cluster.keep();
+}, 120_000);
+beforeEach(() => cluster.return(built));
+
+describe('for a profile', () => {
+  it('remembers a cluster without findings, and no other', async () => {
+    await forgetHealthy();
+    expect(await state.lastHealthy.read()).toBeUndefined();
+    const { code, stdout } = await run('doctor lab');
+    expect([code, stdout.split('\n')[0]]).toEqual([
+      0,
+      '● No fault found: 18 connections succeeded, and certificates and names match.',
+    ]);
+    expect(Object.keys((await state.lastHealthy.read())?.members ?? {})).toEqual(['pi1', 'pi2', 'pi3']);
+    await forgetHealthy();
+    await stop();
+    expect([(await run('doctor lab')).code, await state.lastHealthy.read()]).toEqual([5, undefined]);
+  });
+
+  it('names the profile in commands, and puts it into the bundle', async () => {
+    await stop();
+    const { stdout } = await run('doctor lab --json --bundle lab.tgz');
+    const { findings, next, matrices } = JSON.parse(stdout) as { findings: Finding[]; next: []; matrices: [] };
+    expect([findings.map(({ id, hosts }) => `${id} ${hosts}`), next, matrices.length]).toEqual([
+      ['member-down pi2'],
+      [],
+      2,
+    ]);
+    expect(findings[0]?.fix.commands).toContain('etcd-wizard member replace lab pi2');
+    const bundle = gunzipSync(await readFile(join(cluster.path, 'lab.tgz'))).toString();
+    expect(bundle).toMatch(/schemaVersion"?: 1/);
+    expect(bundle).toContain('handshakes on the peer port');
+  });
+
+  it('says that it has no client certificate, and in a terminal which logins worked, within its width', async () => {
+    cluster.clear('.local/state/etcd-wizard/lab/clients');
+    cluster.hosts.pi3.refusesLogins = true;
+    const { stdout, stderr } = await run('doctor lab --plain', { isTyped: true });
+    cluster.hosts.pi3.refusesLogins = false;
+    const logins = cluster.nameWords(stderr).match(/^. pi\d {2}SSH.*/gm);
+    expect(logins?.sort()).toEqual(['✓ pi1  SSH', '✓ pi2  SSH', expect.stringMatching(/^✗ pi3 {2}SSH: \S/)]);
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
+      'no client certificate of lab is on this computer: its members were dialled without one',
+    );
+    expect(stdout.split('\n').filter((line) => line.length > 79 && !/^ {14}/.test(line))).toEqual([]);
+  });
+
+  it('starts a member with --fix, and compares', async () => {
+    await stop();
+    const { code, stdout } = await run('doctor lab --fix --yes');
+    expect([code, cluster.etcd.isRunning('pi2')]).toEqual([0, true]);
+    expect(stdout).toContain('etcd-wizard member replace lab pi2');
+    expect(stdout).toContain(
+      '\n\nBefore, and now:\n  ✓ fixed    pi2: A member is not running, so no program listens on its port\n\n● No fault',
+    );
+  });
+
+  it('gives the app a run that fixes it, only while there is a finding', async () => {
+    const { doctor } = createAppServices(fakeIo(cluster.path));
+    const diagnose = () => doctor.diagnose({ profile: 'lab' }, CAUTIOUS, () => {}, new AbortController().signal);
+    expect(await diagnose()).toMatchObject({ title: 'lab', findings: [], fix: undefined, commands: [] });
+    await stop();
+    const { fix, commands, matrices, summary, details } = await diagnose();
+    expect([fix, matrices.length]).toEqual([{ profile: 'lab' }, 2]);
+    expect(commands[0]?.commands).toContain('etcd-wizard member replace lab pi2');
+    for (const sections of [summary, details]) expect(JSON.stringify(sections)).toContain('A member is not running');
+  });
+});
+
+describe('for endpoints', () => {
+  const { ca, cert, key } = state.clients.paths('root');
+  const getUrl = (index = 0) => cluster.etcd.members[index]?.clientUrl ?? '';
+  const getLogin = (index = 0) => `root@${new URL(getUrl(index)).hostname}:${cluster.hosts.pi1.port}`;
+  const VARIABLES = { ETCDCTL_CACERT: ca, ETCDCTL_CERT: cert, ETCDCTL_KEY: key };
+
+  it.each<[string, () => [string, Record<string, string>]]>([
+    ['flags', () => [`--endpoints ${getUrl()} --cacert ${ca} --cert ${cert} --key ${key} --ssh ${getLogin()}`, {}]],
+    [
+      'the variables of etcdctl, which imply TLS',
+      () => [`--ssh ${getLogin()}`, { ...VARIABLES, ETCDCTL_ENDPOINTS: new URL(getUrl()).host }],
+    ],
+  ])('takes them and the client’s files from %s', async (_, give) => {
+    const [options, env] = give();
+    const { code, stdout } = await run(`doctor --json ${options}`, { env });
+    const { findings, next, matrices } = JSON.parse(stdout);
+    expect([code, findings, next]).toEqual([0, [], []]);
+    expect(JSON.stringify(matrices)).toContain('this computer');
+  });
+
+  it('proposes to adopt a cluster with a finding, and no command that needs a profile', async () => {
+    await stop();
+    const line = `doctor --json --endpoints ${getUrl()},${getUrl(1)} --ssh ${getLogin()} --ssh ${getLogin(1)} --bundle found.tgz`;
+    const { code, stdout, stderr } = await run(line, { env: VARIABLES });
+    const { findings, next } = JSON.parse(stdout) as { findings: Finding[]; next: string[] };
+    expect([code, findings[0]?.id, next]).toEqual([5, 'member-down', [`etcd-wizard adopt ${getLogin()}`]]);
+    expect(findings.flatMap(({ fix }) => fix.commands).join()).not.toContain('PROFILE');
+    expect(stderr).toContain('Written to found.tgz');
+  });
+});
+
+it('refuses --fix without a profile', async () => {
+  expect(JSON.parse((await run('doctor --fix --json')).stdout).error).toMatchObject({
+    code: 'usage',
+    what: '--fix needs a profile.',
+    why: 'Only a profile defines the intended state. Without --fix, the doctor shows commands for a manual fix.',
+    next: ['etcd-wizard doctor homelab --fix'],
+  });
+});
