@@ -8,6 +8,7 @@ import { type FormField, useForm } from '../../components/widgets/form.ts';
 import { useReadingDelay } from '../../components/widgets/reading-delay.ts';
 import { type SelectOptions, useSelect } from '../../components/widgets/select.ts';
 import { type TextInputOptions, useTextInput } from '../../components/widgets/text-input.ts';
+import { useTicker } from '../../src/terminal/ink.ts';
 import { joinRows, KEY } from './draw.tsx';
 import { holdCalls, renderHook } from './render-hook.tsx';
 
@@ -164,4 +165,14 @@ it('a prompt can be confirmed after 400 ms', async () => {
   expect(await read()).toBe(false);
   vi.advanceTimersByTime(1);
   expect(await read()).toBe(true);
+});
+
+it('a ticker counts from 0, and rests while it is off', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { read, update } = await renderHook(useTicker, 20);
+  vi.advanceTimersByTime(40);
+  expect(await update(20, false)).toBe(2);
+  vi.advanceTimersByTime(40);
+  expect(await read()).toBe(2);
 });

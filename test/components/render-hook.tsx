@@ -20,14 +20,17 @@ function Hook<Args extends unknown[], Result>(props: {
   return null;
 }
 
-export async function renderHook<Args extends unknown[], Result>(hook: (...args: Args) => Result, ...first: Args) {
+export async function renderHook<Use extends (...args: never[]) => unknown>(hook: Use, ...first: Parameters<Use>) {
+  type Args = Parameters<Use>;
+  type Result = ReturnType<Use>;
   const handle: Handle<Args, Result> = {};
   let args = first;
   let started = () => {};
   const start = new Promise<void>((resolve) => {
     started = resolve;
   });
-  const { close, press } = draw(<Hook useHook={hook} first={{ args, done: started }} handle={handle} />);
+  const call = hook as unknown as (...args: Args) => Result;
+  const { close, press } = draw(<Hook<Args, Result> useHook={call} first={{ args, done: started }} handle={handle} />);
   onTestFinished(close);
   await start;
   /** @returns the result after the effects and state changes so far */

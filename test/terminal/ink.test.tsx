@@ -71,24 +71,6 @@ it('shows the cursor where a component wants it', () => {
   expect(start(<Field />).take()).toContain('name\r\x1b[3C\x1b[?7h\x1b[?25h');
 });
 
-function Ticks({ seen }: { seen: Set<string> }): ReactNode {
-  seen.add(`${useTicker(20)} ${useTicker(1, false)}`);
-  return null;
-}
-
-it('counts ticks from 0 by one, unless the ticker is off', async () => {
-  const seen = new Set<string>();
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-  onTestFinished(() => void vi.useRealTimers());
-  const { stdin } = start(<Ticks seen={seen} />);
-  // waitFor would move the fake clock.
-  const turn = () => new Promise((resolve) => setImmediate(resolve));
-  while (stdin.listenerCount('data') === 0) await turn();
-  vi.advanceTimersByTime(20);
-  while (seen.size < 2) await turn();
-  expect([...seen]).toEqual(['0 0', '1 0']);
-});
-
 const Animated = (): ReactNode => <Text>{`animates: ${useTerminal().canAnimate}`}</Text>;
 
 it.each([
