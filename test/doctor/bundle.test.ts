@@ -4,6 +4,7 @@ import { HIDDEN } from '../../src/base/secrets/hide.ts';
 import { buildBundle, redact } from '../../src/doctor/bundle.ts';
 import type { Evidence, MemberEvidence } from '../../src/doctor/evidence.ts';
 import { explainText } from '../../src/doctor/explain-text.ts';
+import { parsePaste } from '../../src/doctor/log/lines.ts';
 
 const KEY = ['-----BEGIN EC PRIVATE KEY-----', 'MHcCAQEEIPLANTEDkeyPLANTED', '-----END EC PRIVATE KEY-----'].join('\n');
 /** Every secret holds this word. */
@@ -124,5 +125,47 @@ describe('the bundle', () => {
     expect(redact({ a: 1, b: [null, true] })).toEqual({ a: 1, b: [null, true] });
     const profile = (token: string) => ({ etcd: { token: 'homelab-1f0c', dataDir: '/data' }, vault: { token } });
     expect(redact(profile(SECRET))).toEqual(profile(expect.not.stringContaining(SECRET) as unknown as string));
+  });
+});
+
+describe('the files of a bundle', () => {
+  const { evidence, diagnosis } = explainText('');
+  const build = (more: Partial<Evidence>, profile?: object) =>
+    buildBundle({ evidence: { ...evidence, ...more }, diagnosis, report: ['a', 'b'], versions: [], profile });
+  const listed = (files: Map<string, string>) =>
+    files.get('etcd-doctor/README.txt')?.match(/^Diagnosis.*|^(?:logs|profile)\S+/gm);
+
+  it('have the diagnosis as text and as JSON', () => {
+    const files = build({});
+    expect(files.get('etcd-doctor/diagnosis.txt')).toBe('a\nb\n');
+    expect(files.get('etcd-doctor/diagnosis.json')).toBe(`${JSON.stringify(diagnosis, null, 2)}\n`);
+  });
+
+  it('are listed as far as they are there', () => {
+    const start = 'Diagnosis by etcd-wizard of 1970-01-01T00:00:00.000Z';
+    expect(listed(build({}))).toEqual([`${start}, from log lines only.`]);
+    expect(listed(build({ door: 'profile', lines: parsePaste('a') }, {}))).toEqual([
+      `${start}.`,
+      'logs/',
+      'profile.json',
+    ]);
+  });
+
+  it('have the lines of each host apart', () => {
+    const files = build({ lines: [...parsePaste('a', { host: 'pi1' }), ...parsePaste('b')] });
+    expect(['pi1', 'given'].map((host) => files.get(`etcd-doctor/logs/${host}.log`))).toEqual(['a\n', 'b\n']);
+  });
+
+  it('have the version that a member answers with, or that is installed', () => {
+    const facts = { etcd: { version: '3.4.0' }, os: { name: 'Debian' }, kernelArch: 'x86_64' };
+    const members = [
+      { name: 'a', sample: { version: '3.5.0' } },
+      { name: 'b', facts },
+    ] as unknown as MemberEvidence[];
+    expect(build({ members }).get('etcd-doctor/versions.txt')).toBe('a: etcd 3.5.0\nb: etcd 3.4.0, Debian, x86_64\n');
+  });
+
+  it('have the name of etcdctl’s user', () => {
+    expect(redact({ ETCDCTL_USER: `root:${SECRET}` })).toEqual({ ETCDCTL_USER: `root:${HIDDEN}` });
   });
 });

@@ -60,3 +60,18 @@ it.each([
   expect(describeBlockDamage(Buffer.from(text))).toMatch(why);
   expect(describeBlockDamage(Buffer.from('0\x82\x01\xb3'))).toBeUndefined();
 });
+
+it.each([
+  [BLOCK.slice(0, 90), 'the END line of the CERTIFICATE that begins on line 1 is missing: the file is cut off'],
+  [change('MIIB', 'M*IB'), 'the text between BEGIN (line 1) and END is not base64: characters were changed'],
+  [change('MIIB', 'MII'), 'the base64 that begins on line 1 is cut off: characters are missing'],
+  [`"${BLOCK}`, 'there is text before BEGIN on line 1, so Go skips the block'],
+  ['No block', undefined],
+])('names the place of the damage: %#', (text, said) => expect(describePemDamage(text, 0)).toBe(said));
+
+it.each([
+  ['\n{}', 'it is JSON, not PEM'],
+  ['A'.repeat(40), 'it is base64 of something else'],
+  ['A'.repeat(36), undefined],
+  ['*'.repeat(40), undefined],
+])('describes %j as %j', (text, said) => expect(describeTextDamage(text)).toBe(said));

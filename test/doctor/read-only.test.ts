@@ -1,6 +1,8 @@
 /** Commands that stand beside a mere possibility have to be harmless. */
+
 import { expect, it } from 'vitest';
-import { looksOnly } from '../../src/doctor/read-only.ts';
+import { listLooks, looksOnly } from '../../src/doctor/read-only.ts';
+import type { Finding } from '../../src/doctor/types.ts';
 
 it.each([
   'journalctl -u etcd -n 50 --no-pager',
@@ -29,3 +31,10 @@ it.each([
   'sudo dmesg -C',
   'openssl x509 -in CERTIFICATE-FILE -noout -text',
 ])('%s does more, or cannot run as it stands', (command) => expect(looksOnly(command)).toBe(false));
+
+it('listLooks has two commands for each of three findings, each once', () => {
+  const findings = [['rm a', 'ls a', 'ls b', 'ls c'], ['ls a', 'ls c'], ['ls $(ls d) '], ['ls e']].map(
+    (commands) => ({ fix: { commands } }) as Finding,
+  );
+  expect(listLooks(findings)).toEqual([['ls a', 'ls b'], ['ls c'], ['ls $(ls d) ']]);
+});

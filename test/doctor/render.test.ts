@@ -1,7 +1,9 @@
 /** Parts of a report that no finding makes. */
+
 import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import type { DialEvidence } from '../../src/doctor/evidence.ts';
+import { parsePaste } from '../../src/doctor/log/lines.ts';
 import { buildReportSections, type ReportInput } from '../../src/doctor/render.ts';
 import type { Diagnosis, Finding } from '../../src/doctor/types.ts';
 import { writeBriefly } from './reports/brief.ts';
@@ -17,17 +19,18 @@ const FINDING: Finding = {
   fix: { words: [], commands: [] },
 };
 
-const render = (found: Partial<Diagnosis>, more: Partial<ReportInput> = {}): string[] =>
-  writeBriefly(
-    buildReportSections({
-      diagnosis: { findings: [], harmless: [], unknown: { lines: [], gather: [] }, gaps: [], ...found },
-      evidence: EVIDENCE,
-      catalogue: CATALOGUE,
-      full: false,
-      environment: {},
-      ...more,
-    }),
-  );
+const build = (found: Partial<Diagnosis>, more: Partial<ReportInput> = {}) =>
+  buildReportSections({
+    diagnosis: { findings: [], harmless: [], unknown: { lines: [], gather: [] }, gaps: [], ...found },
+    evidence: EVIDENCE,
+    catalogue: CATALOGUE,
+    full: false,
+    environment: {},
+    ...more,
+  });
+const render = (...given: Parameters<typeof build>): string[] => writeBriefly(build(...given));
+const listTexts = (label: string, ...given: Parameters<typeof build>): string[] =>
+  build(...given).flatMap((each) => ('label' in each && each.label === label ? each.text : []));
 
 describe('without a finding', () => {
   it.each<[DialEvidence['stage'][], string]>([
@@ -91,4 +94,139 @@ it('the command that adopts a cluster has a heading of its own', () => {
     'To read this cluster into a profile, so that etcd-wizard can fix and change it (changes nothing on its hosts) (note)',
     '  -: etcd-wizard adopt pi@pi1',
   ]);
+});
+
+describe('possible causes', () => {
+  const possible = (title: string, more: Partial<Finding> = {}): Finding => ({
+    ...FINDING,
+    certainty: 'possible',
+    title,
+    ...more,
+  });
+  const [ONE, FOUR] = [[possible('A')], [...'ABCD'].map((title) => possible(title))];
+  const headings = (rows: string[]) => rows.filter((row) => !row.startsWith(' '));
+  const DECIDES = '  find out: This check decides, and changes nothing.';
+
+  it.each([
+    ['etcd-wizard doctor', `${DECIDES} It asks for the endpoints and for a client’s files.`],
+    ['etcd-wizard doctor lab', DECIDES],
+  ])('begin with the check %s, once', (check, said) => {
+    expect(render({ findings: ONE }, { next: [check] })).toEqual(['A (possible)', said, `  -: ${check}`]);
+  });
+
+  it('are numbered, and a fourth one is not left out', () => {
+    const sections = build({ findings: FOUR });
+    expect(sections.slice(1)).toMatchObject(
+      [...'ABCD'].map((title, index) => ({ item: `${index + 1}.`, text: `${title}.` })),
+    );
+  });
+
+  it('are three titles beside a finding', () => {
+    expect(render({ findings: [FINDING, ...FOUR] }).slice(1)).toEqual([
+      'Also possible (possible)',
+      '  -: A.',
+      '  -: B.',
+      '  -: C.',
+    ]);
+  });
+
+  it.each([
+    [false, 4],
+    [true, 5],
+  ])('have four pieces of evidence unless the report is full: %s', (full, count) => {
+    const rows = render({ findings: [possible('A', { evidence: [...'vwxyz'] })] }, { full });
+    expect(rows.filter((row) => /evidence: \w$/.test(row))).toHaveLength(count);
+  });
+
+  it.each<[Finding[], string[] | undefined, string[]]>([
+    [ONE, undefined, ['A (possible)', 'Unknown line (unknown)']],
+    [ONE, ['a'], ['Not known here, but it says itself what to do (unknown)', 'A (possible)']],
+    [[possible('A', { id: 'cause-not-shown' })], undefined, ['Unknown line (unknown)', 'A (unknown)']],
+    [[FINDING], ['a'], ['Title (proved)', 'Not known here, but it says itself what to do (unknown)']],
+  ])('stand before or after unknown lines: %#', (findings, advice, expected) => {
+    expect(headings(render({ findings, unknown: { lines: ['a'], gather: [], ...(advice && { advice }) } }))).toEqual(
+      expected,
+    );
+  });
+
+  describe('that a likely finding is confused with', () => {
+    const confusedWith = { b: 'Is b.', c: 'Is c.', d: 'Is d.' };
+    const causes = [
+      { id: 'b', title: 'B' },
+      { id: 'test', confusedWith },
+    ] as unknown as typeof CATALOGUE.causes;
+    const catalogue = { causes, symptoms: [] };
+    const ALL = ['B: is b.', 'c: is c.', 'd: is d.'];
+
+    it.each<[Partial<Finding>, boolean, string[]]>([
+      [{ certainty: 'likely' }, false, ALL.slice(0, 2)],
+      [{ certainty: 'likely' }, true, ALL],
+      [{ certainty: 'likely', under: 'b' }, false, []],
+      [{}, false, []],
+    ])('are for %j, full: %s', (more, full, expected) => {
+      expect(listTexts('or else', { findings: [{ ...FINDING, ...more }] }, { catalogue, full })).toEqual(expected);
+    });
+
+    it('are not listed again', () => {
+      const rows = render({ findings: [{ ...FINDING, certainty: 'likely' }, possible('B'), ...ONE] }, { catalogue });
+      expect(rows.slice(-2)).toEqual(['Also possible (possible)', '  -: A.']);
+    });
+  });
+});
+
+it.each<[Finding[], boolean, boolean]>([
+  [[], false, true],
+  [[FINDING], false, false],
+  [[FINDING], true, true],
+])(
+  'unknown lines come with links and what to gather where nothing was found, or in full: %#',
+  (findings, full, isOpen) => {
+    const found = { findings, unknown: { lines: ['a', 'b'], gather: ['All.'], search: ['https://a'] } };
+    expect(render(found, { full })).toContain('Unknown lines (unknown)');
+    const last = ['search', 'gather'].flatMap((label) => listTexts(label, found, { full }).slice(-1));
+    expect(last).toEqual(isOpen ? ['https://a', 'All.'] : []);
+  },
+);
+
+it.each<[Finding[], string]>([
+  [[FINDING], 'To inspect the cluster itself'],
+  [[FINDING, { ...FINDING, certainty: 'likely' }], 'To confirm the cause'],
+  [[], 'To confirm the cause'],
+])('the next command inspects a cluster whose causes are proved, and confirms others: %#', (findings, title) => {
+  expect(render({ findings }, { next: ['a'] }).at(-2)).toContain(title);
+});
+
+describe('a log without a finding', () => {
+  const [WELL, APART] = ['pi1:2379 is healthy', ', apart from harmless messages'];
+  const [SIGNS, NO_SIGNS] = [
+    ', but signs that etcd works. They show no more than that.',
+    '. They do not show that etcd works, either.',
+  ];
+
+  it.each<[string, Partial<Diagnosis>, boolean, string[]]>([
+    [WELL, {}, false, ['No fault found in this line. (ok)']],
+    ['a', {}, false, [`No known fault in this line${NO_SIGNS} (unknown)`]],
+    ['a', { past: ['Over.'] }, false, ['No fault found in this line. (ok)', 'No longer so (ok)']],
+    [
+      'a',
+      { harmless: [FINDING] },
+      false,
+      [`No fault found in this line${APART}. (ok)`, 'Harmless: nothing to fix (ok)'],
+    ],
+    [
+      'a',
+      { harmless: [FINDING] },
+      true,
+      [`No known fault in this line${APART}${NO_SIGNS} (unknown)`, 'Usually harmless (note)'],
+    ],
+    [
+      WELL,
+      { harmless: [FINDING] },
+      true,
+      [`No known fault in this line${APART}${SIGNS} (unknown)`, 'Usually harmless (note)'],
+    ],
+  ])('is called healthy only for a sign of it, and without a user’s words: %#', (text, found, isTold, expected) => {
+    const evidence = { ...EVIDENCE, door: 'lines' as const, lines: parsePaste(text), ...(isTold && { told: [] }) };
+    expect(render(found, { evidence }).filter((row) => !row.startsWith(' '))).toEqual(expected);
+  });
 });

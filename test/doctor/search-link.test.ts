@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { LogLine } from '../../src/doctor/evidence.ts';
 import { explainText } from '../../src/doctor/explain-text.ts';
-import { buildQuery } from '../../src/doctor/search-link.ts';
+import { buildQuery, listSearchLinks } from '../../src/doctor/search-link.ts';
 
 describe('words to search for', () => {
   it.each([
@@ -55,4 +56,25 @@ describe('links below unknown lines', () => {
   it('gives none where the cause is known', () => {
     expect(search('etcdmain: listen tcp 10.0.0.1:2380: bind: address already in use')).toBeUndefined();
   });
+});
+
+describe('listSearchLinks', () => {
+  const list = (lines: Partial<LogLine>[]) =>
+    listSearchLinks(lines as LogLine[], { members: [], lines: [{ host: 'Homer' } as LogLine] }).map((each) =>
+      new URL(each).searchParams.get('q'),
+    );
+  const line = (name: string, level?: LogLine['level']) => ({ message: `${name} etcd stops`, ...(level && { level }) });
+
+  it.each<[string, Partial<LogLine>[], string[]]>([
+    ['the two most severe lines', [line('a', 'error'), line('b', 'fatal'), line('c')], ['b', 'a']],
+    ['the last lines of one level', [line('a'), line('b', 'warn'), line('c')], ['c', 'b']],
+    ['no words of the user', [{ ...line('a'), isProse: true }], []],
+    ['no name of a host, in any case', [line('HOMER a')], ['a']],
+    ['only the last 50 lines', [line('a'), ...Array(50).fill(line('b'))], ['b']],
+  ])('searches for %s', (_, lines, names) => expect(list(lines)).toEqual(names.map((name) => `"${name} etcd stops"`)));
+
+  it.each([
+    ['a b c d e f g h i j k', '"b c d e f g h i j k" etcd'],
+    ['a b: c d: e f: g h: i j: k', 'b c d e f g h i j k etcd'],
+  ])('searches for the last ten words of "%s"', (message, query) => expect(list([{ message }])).toEqual([query]));
 });

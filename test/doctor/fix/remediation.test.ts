@@ -94,3 +94,21 @@ it.each<[string, Finding[], object, boolean]>([
     isRestarted ? [{ host: 'pi2', reason: 'its files changed after its start' }] : [],
   );
 });
+
+it('buildRemediation has the given settings, and nothing that no finding asks for', () => {
+  const given = { flag: 'name', value: 'a', from: 'command line' };
+  const pi2 = member({
+    settings: [
+      { ...given, kind: 'flag' },
+      { flag: 'data-dir', value: 'a.etcd', kind: 'default' },
+    ],
+    directives: [
+      { key: 'User', value: 'nobody', from: '/etc/systemd/system/etcd.service:2' },
+      { key: 'Nice', value: '5', from: `${DROP_IN}:2` },
+    ],
+  });
+  expect(buildRemediation(evidence(pi2), { findings: [finding('file-unreadable')] })).toEqual({
+    ...{ clocks: [], closed: [], dropIns: [], names: [], restarts: [] },
+    effective: { pi2: [given] },
+  });
+});

@@ -1,5 +1,7 @@
 /** Reads the files and variables of the client, also damaged ones, and keeps secrets out of the evidence. */
+
 import { userInfo } from 'node:os';
+import { dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readClientFiles } from '../../../src/doctor/gather/client.ts';
 import { makeAuthority } from '../../health/cluster.ts';
@@ -83,4 +85,17 @@ describe('readClientFiles', () => {
       SSL_CERT_FILE: '/x',
     });
   });
+});
+
+it('dials with the CA of the variable and with a PEM text', async () => {
+  const { credentials } = await readClientFiles(
+    { cert: { pem: certificatePem, path: 'a' } },
+    { ETCDCTL_CACERT: files.cacert },
+  );
+  expect(credentials).toEqual({ caPem: authority.caPem, certPem: certificatePem, keyPem: '' });
+});
+
+it('only a folder is reported as one', async () => {
+  const { evidence } = await readClientFiles({ cacert: dirname(files.cacert), cert: `${files.cert}.gone` }, {});
+  expect([evidence.ca?.damage, evidence.certificate?.damage]).toEqual(['it is a folder', undefined]);
 });

@@ -1,6 +1,6 @@
 /** Ports that are no etcd or stop answering, as fake connections. */
 import { Duplex } from 'node:stream';
-import { expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { inspectPort } from '../../../src/doctor/gather/dial.ts';
 
 const HTTP = 'HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n';
@@ -58,4 +58,51 @@ it.each<[string, string, (string | null)[], object, string]>([
     },
   ]);
   expect(opened.map(({ destroyed }) => destroyed)).toEqual(answers.map(() => true));
+});
+
+describe('inspectPort', () => {
+  const target = { from: 'pi1', to: 'pi2', url: 'https://pi2:2379' };
+  const answering =
+    (answer: string, written: string[] = []) =>
+    async () => {
+      const connection: Duplex = new Duplex({
+        read() {},
+        write(chunk, _encoding, done) {
+          written.push(String(chunk));
+          done();
+          setImmediate(() => connection.push(answer, 'latin1') && connection.push(null));
+        },
+      });
+      return Object.assign(connection, { remoteAddress: '10.0.0.2' });
+    };
+
+  it.each([
+    ['client', undefined, 'client'],
+    ['peer', undefined, 'none'],
+    ['client', ['none'], 'none'],
+    ['peer', ['client'], 'client'],
+  ] as const)(
+    'reports a %s port without TLS, tried with %j, for the certificate %s',
+    async (port, certificates, certificate) => {
+      const written: string[] = [];
+      const options = {
+        credentials: { certPem: 'a' },
+        dial: answering(HTTP, written),
+        ...(certificates && { certificates }),
+      };
+      expect(await inspectPort({ ...target, port }, options)).toMatchObject([
+        { certificate, code: 'NOT_TLS', address: '10.0.0.2' },
+      ]);
+      expect(written.at(-1)).toBe('GET /version HTTP/1.1\r\nHost: pi2\r\nConnection: close\r\n\r\n');
+    },
+  );
+
+  it('dials nothing once it is aborted', async () => {
+    const dial = vi.fn(answering(HTTP));
+    const signal = AbortSignal.abort(new Error('enough'));
+    await expect(inspectPort({ ...target, port: 'client' }, { credentials: {}, dial, signal })).rejects.toThrow(
+      'enough',
+    );
+    expect(dial).not.toHaveBeenCalled();
+  });
 });

@@ -49,3 +49,29 @@ describe('the log of a host', () => {
     expect(broken).toEqual(['cut']);
   });
 });
+
+describe('the last starts', () => {
+  const [STARTING, STARTED, STOPPED] = ['Starting', 'Started', 'Stopped'].map(
+    (word) => `Mar  1 10:00:00 pi1 systemd[1]: ${word} etcd`,
+  );
+
+  it.each([
+    ['begin at the first mark of a start', ['old', STARTING, 'a', STARTED], 1],
+    ['begin after a stop', [STARTING, STOPPED, STARTING, STARTED], 2],
+    ['have marks 59 rows apart', ['old', STARTING, ...Array(58).fill('a'), STARTED], 1],
+    ['have no marks 60 rows apart', ['old', STARTING, ...Array(59).fill('a'), STARTED], 61],
+  ])('%s', (_, rows, from) => expect(selectLastStarts(rows.join('\n'), 1)).toBe(rows.slice(from).join('\n')));
+
+  it.each([
+    [true, ['c']],
+    [false, ['b', 'c']],
+  ])('are one if etcd runs, else two: %s', (isRunning, expected) => {
+    const data = gzip([...'abc'].flatMap((name) => [STARTING, `E | raft: ${name}`, STOPPED]).join('\n'));
+    const logs = [
+      { name: 'etcd', kind: 'journal', data },
+      { name: 'empty', kind: 'file', data: Buffer.alloc(0) },
+    ];
+    const { lines, broken } = parseLogs(logs, 'pi1', isRunning);
+    expect([lines.flatMap(({ level, message }) => (level === 'error' ? message : [])), broken]).toEqual([expected, []]);
+  });
+});

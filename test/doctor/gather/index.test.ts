@@ -1,11 +1,15 @@
 /** How the parts of an inspection come together, with hosts in memory and fake members on loopback. */
+
+import { connect } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { THIS_COMPUTER } from '../../../src/doctor/checks.ts';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import type { DialEvidence, Evidence, LogLine } from '../../../src/doctor/evidence.ts';
 import { gatherDials } from '../../../src/doctor/gather/dials.ts';
 import { type GatherRequest, gatherEvidence } from '../../../src/doctor/gather/index.ts';
 import { sampleMembers } from '../../../src/doctor/gather/samples.ts';
 import { encodeMessage } from '../../../src/health/protobuf.ts';
+import { formatDetour } from '../../../src/health/warnings.ts';
 import { DialError, type Transport } from '../../../src/hosts/transport.ts';
 import { type Replies, startFakeEtcd } from '../../health/fake-etcd.ts';
 import { plainServer, respond, STATUS } from '../../health/servers.ts';
@@ -208,5 +212,48 @@ describe('sampleMembers', () => {
     ];
     const found = await sampleMembers(members, {}, new Map(), new AbortController().signal);
     expect([...found.values()].map(({ sample: _sample, ...rest }) => rest)).toEqual(expected);
+  });
+});
+
+describe('an inspection', () => {
+  it('announces each check, and counts the connections', async () => {
+    const events: string[] = [];
+    await gather({
+      members: [{ name: 'a', peerUrl: await startPort() }],
+      emit: ({ host, check, state, detail = '' }) => void events.push(`${host}: ${check} ${state} ${detail}`.trim()),
+    });
+    expect(events.filter((each) => each.includes('connections'))).toEqual(
+      ['running', 'running 1 made', 'done'].map((each) => `${THIS_COMPUTER}: connections ${each}`),
+    );
+  });
+
+  it('dials from hosts with SSH only, and names them and their gaps as etcd does', async () => {
+    const [{ url: clientUrl }, peerUrl] = [await startFakeEtcd(), await startPort()];
+    const members = [
+      { name: '1', clientUrl, peerUrl },
+      { name: '2', peerUrl: await startPort() },
+    ];
+    const argv = ['--name=own', `--initial-advertise-peer-urls=${peerUrl}`];
+    const hosts = new Map([
+      ['1', fakeHost('ssh', process({ pid: 7, argv }))],
+      ['2', fakeHost('local')],
+    ]);
+    const { dials, gaps } = await gather({ members, hosts });
+    expect(dials.flatMap(({ from, to }) => (from === 'controller' ? [] : `${from} ${to}`))).toEqual(['own 2']);
+    expect(gaps.map(({ host }) => host)).toEqual(['own', '2']);
+  });
+
+  it('reports a port that only the member’s own SSH connection reaches', async () => {
+    const closed = await plainServer(() => undefined);
+    await closed.close();
+    const { port } = new URL(await startPort());
+    const dial = async () => connect(Number(port), '127.0.0.1');
+    const { dials, gaps } = await gather({
+      door: 'profile',
+      members: [{ name: 'a', peerUrl: `http://127.0.0.1:${closed.port}` }],
+      hosts: new Map([['a', Object.assign(fakeHost('ssh'), { dial })]]),
+    });
+    expect(dials).toMatchObject([{ stage: 'ok', viaSsh: true }]);
+    expect(gaps.filter(({ host }) => host === undefined)).toEqual([{ what: formatDetour(['a']) }]);
   });
 });
