@@ -113,7 +113,9 @@ function readFio(lines: readonly LogLine[]): Sign | [] {
   let unit: string | undefined;
   let isSync = false;
   for (const line of inOrder(lines)) {
-    if (/fsync\/fdatasync|sync percentiles/.test(line.raw)) isSync = true;
+    // Indented rows also come joined as one line, in which the times of the writes stand before those of the syncs.
+    if (/\bc?lat percentiles/.test(line.raw)) isSync = false;
+    else if (/fsync\/fdatasync|sync percentiles/.test(line.raw)) isSync = true;
     unit = /\bpercentiles \((?<unit>[num]sec)\)/.exec(line.raw)?.groups?.unit ?? unit;
     const value = /\b99\.00th=\[ *(?<value>\d+)\]/.exec(line.raw)?.groups?.value;
     const took = Number(value) * (UNITS_MS[unit ?? ''] ?? Number.NaN);
