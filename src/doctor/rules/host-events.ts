@@ -1,6 +1,7 @@
 /** What the system, its package manager or a container runtime did to etcd, as a pasted text shows it. Pure. */
 
 import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
 import type { Evidence, LogLine, Manager } from '../evidence.ts';
 import type { Service } from '../fix/service.ts';
 import { quoteLine } from '../observe.ts';
@@ -222,7 +223,7 @@ export const detectUnwantedStop: Rule = inText(({ lines, told = [], manager }) =
             t`etcd was asked to stop ${Math.max(1, Math.round(uptime / 1000))} seconds after it had begun to serve, and did so in order.`,
           ]
         : []),
-      ...complaints.slice(0, 2).map(quoteTold),
+      ...unique(complaints.map(quoteTold)).slice(0, 2),
       quoteLine(stop),
     ],
     hosts: stop.host === undefined ? [] : [stop.host],
