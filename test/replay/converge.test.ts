@@ -1,6 +1,7 @@
 /** The course of a run whose plans are given. Its one member is adopted and has no TLS; no host is connected. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
+import { DialError } from '../../src/hosts/transport.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import type { Plan } from '../../src/plan/types.ts';
 import { converge } from '../../src/replay/converge.ts';
@@ -9,6 +10,7 @@ import { profileOf } from '../etcd/fixtures.ts';
 import { serveChanging } from '../health/changing-members.ts';
 import { answeringHost } from '../hosts/answering-host.ts';
 import { RequestHome } from '../operations/request-home.ts';
+import { formatEmptyReport } from './empty-report.ts';
 import { settle } from './outcome.ts';
 
 const home = new RequestHome();
@@ -133,6 +135,18 @@ describe('the records of a run', () => {
     ['the CA cannot be closed', { authority: async () => ({ close: fail }) as never }],
   ])('fail it if %s', async (_, given) => {
     expect(await run([A], given)).toContain('The disk is full.');
+  });
+
+  it.each([
+    ['nothing to do', NONE, ['m1']],
+    ['a cluster that is taken down', plan([], { removal: true }), []],
+  ])('have the hosts as healthy only if they are: %s', async (_, planned, expected) => {
+    const host = Object.assign(
+      answeringHost('m1', () => ({ stdout: formatEmptyReport() })),
+      { close: async () => undefined, dial: () => Promise.reject(new DialError('prohibited', 'No forwarding.')) },
+    );
+    await run([planned], { connect: async () => new Map([['m1', host]]) });
+    expect(Object.keys((await state.lastHealthy.read())?.hosts ?? {})).toEqual(expected);
   });
 
   it('have the time of the verification', async () => {

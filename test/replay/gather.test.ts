@@ -8,8 +8,8 @@ import { readChangedHosts } from '../../src/replay/record-healthy.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { type ChangingMember, serveChanging } from '../health/changing-members.ts';
 import { answeringHost } from '../hosts/answering-host.ts';
+import { formatEmptyReport } from './empty-report.ts';
 
-const REPORT = '@etcd-wizard-clock 1700000000\n@etcd-wizard-look root uid=0(root)\n@etcd-wizard-facts\nend\t\n';
 const { signal } = new AbortController();
 const credentials = { caPem: '', certPem: '', keyPem: '' };
 
@@ -30,7 +30,7 @@ async function prepare(fakes: ChangingMember[] = [{}, {}], fails: string[] = [])
       asked.push(`${name} ${++count}`);
       questions.push(String(input));
       if (fails.includes(`${name} ${count}`)) throw new WizardError('remote', 'It broke.');
-      return { stdout: REPORT };
+      return { stdout: formatEmptyReport() };
     });
     return Object.assign(host, { dial: () => Promise.reject(new DialError('refused', 'refused')) });
   };

@@ -1,6 +1,6 @@
 /** What a run finds out for its plan only if that needs it. The plans are given, and no host is connected. */
 import { mkdir, writeFile } from 'node:fs/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { sha256 } from '../../src/base/sha256.ts';
 import { createFacts } from '../../src/ca/types.ts';
@@ -14,6 +14,7 @@ import { serveChanging } from '../health/changing-members.ts';
 import { answeringHost } from '../hosts/answering-host.ts';
 import { RequestHome } from '../operations/request-home.ts';
 import { ca } from '../plan/external-ca.ts';
+import { formatEmptyReport } from './empty-report.ts';
 
 const { state } = new RequestHome();
 const { signal } = new AbortController();
@@ -93,8 +94,13 @@ it('a host that fails is not inspected again for the same plan, and stays unreac
   let inspections = 0;
   const host = answeringHost('pi1', () => Promise.reject(new WizardError('remote', `Failure ${++inspections}.`)));
   const inputs: PlanInput[] = [];
-  // A finding that stops the plan has the hosts read again.
-  const replace = () => ({ findings: [{ id: 'wal-lost', severity: 'stop', hosts: [] }], actions: [] });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  // A finding that stops the plan has the hosts read again, after a pause.
+  const replace = () => {
+    setImmediate(() => vi.isFakeTimers() && vi.runOnlyPendingTimers());
+    return { findings: [{ id: 'wal-lost', severity: 'stop', hosts: [] }], actions: [] };
+  };
   const options = {
     ...{ profile: profileOf(), state, signal, takeOver: [], now: () => 0, emit() {} },
     operation: { allowed: {}, plan: { replace } },
@@ -102,6 +108,28 @@ it('a host that fails is not inspected again for the same plan, and stays unreac
   };
   await (await createPlanner(options as never, new Map([['pi1', host]]), [], {} as never, 'STAMP'))();
   expect(inputs).toMatchObject([{ unreachable: [{ host: 'pi1', reason: 'Failure 1.' }] }]);
+});
+
+it.each([
+  ['no other run has released its lock', 'one', 1],
+  ['another run has released it since', 'two', 2],
+  ['its lock tells nothing', undefined, 2],
+])('under the lock a host is inspected again only if needed: %s', async (_, lastRelease, expected) => {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+  onTestFinished(() => clock.mockRestore());
+  let inspections = 0;
+  const host = answeringHost('pi1', () => {
+    inspections += 1;
+    return { stdout: formatEmptyReport('released\tone\n') };
+  });
+  const operation = { allowed: {}, plan: { replace: () => ({ findings: [], actions: [] }) } };
+  // No ports are dialled for an embedded cluster.
+  const embedded = { root: '/embedded' };
+  const options = { profile: profileOf(), state, signal, takeOver: [], now: () => 0, emit() {}, operation, embedded };
+  const planNow = await createPlanner(options as never, new Map([['pi1', host]]), [], {} as never, 'STAMP');
+  await planNow();
+  await planNow([{ host: 'pi1', lastRelease }]);
+  expect(inspections).toBe(expected);
 });
 
 describe('a host whose inspection', () => {

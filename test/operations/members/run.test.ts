@@ -31,3 +31,11 @@ it.each<[MemberOptions, hosts?: string]>([
   }));
   expect(home.format(await settle(request))).toMatchSnapshot();
 });
+
+it.each<[MemberOptions, string[]]>([
+  [{ verb: 'remove', member: 'a1b2' }, ['a1b2']],
+  [{ verb: 'replace', member: 'pi2', address: NEW, name: 'pi3' }, ['pi2', 'pi3']],
+])('%j is recorded as a change of the members %j', async (options, members) => {
+  const request = await buildRequest(home.io(), await home.load(), './lab', options);
+  expect(request).toMatchObject({ profileName: './lab', operation: { journal: { members } } });
+});

@@ -6,7 +6,7 @@ import { getNextStep } from '../../../src/operations/rotate-ca/phases.ts';
 import { type CaMaterials, createCa } from '../../../src/pki/ca.ts';
 import { inspectCertificates } from '../../../src/pki/certificate.ts';
 import type { ControllerState, KnownCa } from '../../../src/plan/controller-state.ts';
-import { stop } from '../../../src/plan/finding.ts';
+import { stop, warn } from '../../../src/plan/finding.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { formatOutcome, settle } from '../../replay/outcome.ts';
 
@@ -126,6 +126,27 @@ describe('the first phase of another CA', () => {
     const former = profileOf({ ca }).ca;
     const { rotation } = await begin({ former, state: { ...stateWith({ hasKey: false }), adopted } });
     expect(rotation.signer).toEqual(signs ? former : undefined);
+  });
+
+  it('needs a client certificate beside the CA', async () => {
+    await expect(begin({ state: { ...stateWith(), clients: {} } })).rejects.toMatchObject({ code: 'state' });
+  });
+
+  it('takes a CA that has only a warning', async () => {
+    const findings = [warn('x', [], { what: 'It is old.', why: 'Why.' })];
+    const inspect = async () => ({ ...(await source().inspect([])), findings });
+    const { rotation } = await begin({ profile: profileOf({ ca: EXTERNAL }), source: source({ inspect }) });
+    expect(rotation.cas.client?.to.certificatePem).toBe(external.certificatePem);
+  });
+
+  it('begins each of separate CAs with its own old one', async () => {
+    const state = stateWith();
+    state.ca.peer = { certificatePem: external.certificatePem, hasKey: false };
+    const { cas } = (await begin({ profile: profileOf({ ca: { peers: 'separate' } }), state })).rotation;
+    expect([cas.client?.from, cas.peer?.from]).toEqual([
+      { certificatePem: old.certificatePem, keyFile: 'ca-key.pem' },
+      { certificatePem: external.certificatePem },
+    ]);
   });
 
   it('has a CA that signs at once issue the certificate for trial, and keeps the chains and both old CAs', async () => {

@@ -33,3 +33,14 @@ it.each<[string, object, string, boolean, string[] | undefined]>([
   const script = buildPostWriteScript(layout as Layout, { enable, files } as never, '/backup');
   expect(script?.match(COMMANDS) ?? script).toEqual(expected);
 });
+
+it('a new unit is enabled and loaded by its name and its file', () => {
+  const script = buildPostWriteScript(SYSTEMD as Layout, { enable: true, files: [] } as never, '/backup');
+  for (const part of [
+    'system/etcd.service ]',
+    '--runtime etcd.service ',
+    '-- etcd.service |',
+    'FragmentPath=/u/etcd.service)',
+  ])
+    expect(script).toContain(part);
+});

@@ -1,5 +1,6 @@
 /** A client's way from its request to its certificate, in a state folder. */
-import { beforeAll, beforeEach, expect, it } from 'vitest';
+import { beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { WizardError } from '../../../src/base/errors.ts';
 import { sha256 } from '../../../src/base/sha256.ts';
 import type { IssuedLeaf } from '../../../src/pki/types.ts';
 import { importClient } from '../../../src/replay/apply/requests.ts';
@@ -58,4 +59,14 @@ it.each(['gone', 'another one'])('nothing is recorded if the pending key is %s',
   };
   const unchanged = { issued: {}, clients: [], open: ['client/app'], pendingKey, touched: [] };
   expect(await importLeaf(pendingKey)).toEqual({ end: { error }, ...unchanged });
+});
+
+it.each([
+  ['its record', () => vi.spyOn(state, 'saveIssued')],
+  ['the client’s files', () => vi.spyOn(state.clients, 'save')],
+])('the pending key stays if %s cannot be written', async (_, spy) => {
+  const write = spy().mockRejectedValue(new WizardError('state', 'The disk is full.'));
+  onTestFinished(() => write.mockRestore());
+  const end = { error: { what: 'The disk is full.' } };
+  expect(await importLeaf(leaf.keyPem)).toMatchObject({ end, pendingKey: leaf.keyPem, open: ['client/app'] });
 });

@@ -126,8 +126,14 @@ describe('a member under OpenRC', () => {
     await expect(control.start(transport, { restart: false, timeoutMs: 1_000 })).rejects.toMatchObject({ why });
   });
 
-  it('needs a layout with a service', () => {
-    expect(() => getOpenrc({ confFile: '', dataDir: '' } as Parameters<typeof getOpenrc>[0])).toThrow(RangeError);
+  it('is found by its configuration file or its data folder', () => {
+    const service = ['etcd', '--config-file=/etc/etcd/conf.yml\n--data-dir=/var/lib/etcd'];
+    expect([openrc.show.args, openrc.stop('9').args]).toEqual([service, service]);
+  });
+
+  it.each(['serviceName', 'unitFile', 'openrc'])('needs a layout with %s', (field) => {
+    const layout = { serviceName: 'etcd', unitFile: '/etc/init.d/etcd', openrc: {}, [field]: undefined };
+    expect(() => getOpenrc(layout as never)).toThrow(RangeError);
   });
 });
 

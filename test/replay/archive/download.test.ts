@@ -1,6 +1,6 @@
 /** Downloads that go wrong. `fetch` is a fake: nothing is dialled. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { download, fetchText, findDownloadProblem } from '../../../src/replay/archive/download.ts';
+import { download, fetchText, findChecksum, findDownloadProblem } from '../../../src/replay/archive/download.ts';
 
 const URL = 'https://mirror.example/v3.5.36/SHA256SUMS';
 const NO_INTERNET = 'this computer may have no internet.';
@@ -85,4 +85,8 @@ it('a release can be downloaded if its checksums can', async () => {
   fail({});
   expect(await find()).toBe('It broke.');
   expect(await find(AbortSignal.abort())).toBe(`Interrupted while ${URL} was fetched.`);
+});
+
+it('a checksum in capitals is read in lower case', () => {
+  expect(findChecksum(`${'AB'.repeat(32)}  etcd.tar.gz\n`, 'etcd.tar.gz')).toBe('ab'.repeat(32));
 });
