@@ -57,3 +57,48 @@ it('goes on with a host that lets the user not in, and explains a field of a hos
     ]
   `);
 });
+
+it('names the draft that it offers, and keeps drafts only until the last answer', async () => {
+  const { prompter, transcript } = scripted(answerByQuestion({ hosts, review: 'Y' }));
+  prompter.confirm = async () => true;
+  const saveDraft = vi.fn<typeof WIZARD.saveDraft>(async () => {});
+  await plainWizard(prompter, { ...WIZARD, draft: DRAFT, saveDraft });
+  expect(transcript.slice(0, 2)).toEqual(['A new cluster "attic" is not finished yet.', 'New cluster']);
+  expect(saveDraft.mock.lastCall?.[0]?.current).toBe('review');
+});
+
+it('fails if a draft cannot be saved', async () => {
+  await expect(walkWizard({ hosts }, { saveDraft: () => Promise.reject(new Error('full')) })).rejects.toThrow('full');
+});
+
+it('leaves the review on a capital Q, and says that the answers are kept', async () => {
+  const { prompter, transcript } = scripted(answerByQuestion({ hosts, review: 'Q' }));
+  expect(await plainWizard(prompter, WIZARD)).toBeUndefined();
+  expect(transcript.at(-1)).toBe('Your answers are kept: etcd-wizard new continues with them.');
+});
+
+it('checks a download once, when the source of etcd is asked for or a draft goes on at the review', async () => {
+  const probeHost = async () => ({ lines: [], etcd: { from: 'package' as const, version: '3.4.23' } });
+  const checkDownload = vi.fn(async () => 'No route.');
+  const drafts: (WizardDraft | undefined)[] = [];
+  const saveDraft = async (draft: WizardDraft | undefined) => void drafts.push(draft);
+  const { text } = await walkWizard({ hosts }, { probeHost, checkDownload, saveDraft });
+  expect([checkDownload.mock.calls.length, text]).toEqual([1, expect.stringContaining('No route.')]);
+  const last = drafts.at(-1) ?? expect.unreachable();
+  const { downloadProblem: _unchecked, ...answers } = last.answers;
+  await walkWizard({}, { checkDownload, preset: { ...last, answers } });
+  expect(checkDownload).toHaveBeenCalledTimes(2);
+});
+
+it('offers rejected names for editing, and takes "a" for the first suggestion', async () => {
+  const addresses = ['192.168.1.7', '192.168.2.7'].map((address) => ({ address, interface: 'wlan0' }));
+  const { profile, answered } = await walkWizard(
+    { hosts, addressing: 'dns', names: ['pi~1', 'pi1.home'], sanTable: ['x~y', 'a'] },
+    { probeHost: async () => ({ lines: [], addresses }) },
+  );
+  expect(answered.map(({ prompt }) => prompt).filter((each) => each.includes('~'))).toEqual([
+    '  pi1> pi~1',
+    'Enter when it is right, or type more names and addresses> x~y',
+  ]);
+  expect(JSON.stringify(profile).match(/192\.168\.\d\.7/g)).toEqual(['192.168.1.7']);
+});

@@ -44,3 +44,9 @@ test('the answer "d" shows commands and file changes without private keys, then 
 test('the plan prompt reports that the hosts have changed since the previous plan', async () => {
   expect((await answerPlan('y\n', true)).text).toContain('The hosts have changed.');
 });
+
+test('the plan prompt names its answers after a wrong one, and takes a capital D', async () => {
+  const question = 'Apply this plan? d shows every change first. [y/N] ';
+  const { text } = await answerPlan('what?\nD\nn\n');
+  expect(text.split('\n').slice(0, 4)).toEqual([question, 'Type y, n or d.', `${question}D`, '']);
+});

@@ -44,4 +44,13 @@ describe('findRunningMembers', () => {
     expect(await namesAt('https://127.0.0.1:9', 'https://127.0.0.1:22010')).toEqual(['run-b/m1', 'run-b/m2']);
     expect(await findRunningMembers(join(cache, 'none'), ['https://127.0.0.1:21010'])).toEqual([]);
   });
+
+  it('takes the address on which a member listens if it advertises none', async () => {
+    const folder = join(cache, 'try/run-c/m1');
+    await mkdir(folder, { recursive: true });
+    await writeFile(join(folder, 'etcd.conf'), 'ETCD_LISTEN_CLIENT_URLS="https://127.0.0.1:24000,https://[::1]:9"\n');
+    const member = { name: 'm1', folder, clientUrl: 'https://127.0.0.1:24000', peerUrl: '' };
+    expect(await findRunningMembers(cache, ['[::1]:24000'])).toEqual([member]);
+    expect(await namesAt('https://192.0.2.1:24000', 'https://')).toEqual([]);
+  });
 });

@@ -1,5 +1,5 @@
 /** The processes of an embedded cluster, with a shell script in place of etcd. */
-import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { ARGUMENTS_FILE, LOG_FILE } from '../../src/etcd/layout.ts';
@@ -84,4 +84,16 @@ it('kills a member that does not stop, and reports one without settings', async 
   await expect(service.start({ host: 'm2' }, { restart: false, timeoutMs: 50 })).rejects.toThrow(
     'm2: its configuration is missing.',
   );
+});
+
+it('runs a member in its folder without empty flags, keeps its log private, and has stopped it after stopAll', async () => {
+  await writeFile(join(root, 'm1', ARGUMENTS_FILE), '--one\n\n--two\n');
+  await configure(`trap 'exit 0' TERM; ls etcd.conf; ${READY}; ${WAIT}`);
+  await start();
+  await service.stopAll();
+  expect([await service.state(m1), (await service.logs(m1, 9)).slice(0, 2)]).toEqual([
+    'stopped',
+    ['m1  --one --two', 'etcd.conf'],
+  ]);
+  expect((await stat(join(root, 'm1', LOG_FILE))).mode & 0o777).toBe(0o600);
 });

@@ -20,10 +20,14 @@ describe('number formats', () => {
 
   it.each<[shown: string, text: string]>([
     [formatBytes(1000), '1.0 kB'],
+    [formatBytes(100_000), '100 kB'],
     [formatBytes(2e15), '2000 TB'],
     [formatMillis(99.94), '99.9 ms'],
     [formatMillis(100), '100 ms'],
     [formatDuration(9999), '10.0 s'],
+    [formatDuration(9951), '10.0 s'],
+    [formatDuration(59_500), '1:00 min'],
+    [formatDuration(3_600_000), '60:00 min'],
     [formatDuration(10_000), '10 s'],
     [formatDuration(59_400), '59 s'],
     [formatDuration(60_000), '1:00 min'],

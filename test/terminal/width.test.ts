@@ -15,7 +15,7 @@ test.each([
 });
 
 test('take does not split a wide character', () => {
-  expect(take('東京', 3)).toBe('東');
+  expect([take('東京', 3), take('東京', 4), take('ab', 0)]).toEqual(['東', '東京', '']);
 });
 
 test('pad counts terminal cells', () => {
@@ -29,6 +29,9 @@ test.each([
   ['/etc/etcd/ssl/server.pem', 12, ['/etc/etcd/', 'ssl/', 'server.pem']],
   ['/unbreakable', 8, ['/unbreak', 'able']],
   ['東京都', 4, ['東京', '都']],
+  ['ab/cdefghijkl', 9, ['ab/', 'cdefghijk', 'l']],
+  ['ab/cdefghijkl', 10, ['ab/cdefghi', 'jkl']],
+  ['abc', 1, ['a', 'b', 'c']],
   ['', 10, ['']],
 ])('wrap breaks "%s" into lines of %i cells', (text, cells, lines) => {
   expect(wrap(text, cells)).toEqual(lines);
