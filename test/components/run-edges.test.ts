@@ -43,6 +43,15 @@ const end = (outcome: NonNullable<RunProgress['outcome']>): RunEvent => ({
 });
 const connected = { type: 'host', host: 'pi1', state: 'connected' } as const;
 
+const HALF = fakePlan(['pi10', 'pi2']);
+/** This machine has one step, pi2 two actions in one step, and pi10 fails. */
+const MIXED: RunEvent[] = [
+  ...['pi2', 'pi10', 'pi3'].map((host): RunEvent => ({ type: 'host', host, state: 'connecting' })),
+  { type: 'plan', plan: { ...HALF, actions: [...HALF.actions.slice(0, 3), ...HALF.actions.slice(2, 3)] } },
+  { type: 'action', id: 'install:pi2', host: 'pi2', kind: 'install-package', state: 'done' },
+  { type: 'action', id: 'install:pi10', host: 'pi10', kind: 'install-package', state: 'failed', elapsedMs: 300 },
+];
+
 test('a run is as in the file', async () => {
   const body = (events: RunEvent[], more?: Partial<RunView>) => renderRunBody(play(events, more));
   const notes = ['one', 'two', 'three', 'four', `${fill(45)}\n${fill(45)}`].map(
@@ -63,6 +72,7 @@ test('a run is as in the file', async () => {
       'stopping with and without work': [step('started'), step('done')].map((event) =>
         body([event], { isStopping: true }),
       ),
+      'hosts with different steps': [30, 80].map((cells) => body(MIXED, { cells, now: 4000 })),
       'the last four notes': body(notes),
       'a failure': body([step('failed', { detail: fill(50) })]),
       'a failure without a cause': body([{ type: 'host', host: 'pi1', state: 'failed' }]),
@@ -135,6 +145,8 @@ test('the output of a failed step begins after the end of the step before', () =
 });
 
 const BASE = { ...fakePlan(['pi1']), findings: [] };
+const FILES = 'write etcd’s certificates, settings and service';
+const START = 'start etcd together, then check every connection, a write and a read';
 const pick = (plan: Plan, kind: Action['kind']) => plan.actions.filter((action) => action.kind === kind);
 
 test('entries of a plan are as in the file', async () => {
@@ -152,7 +164,14 @@ test('entries of a plan are as in the file', async () => {
   await expect(
     joinCases({
       'the count of files just fits, and does not': [60, 59].map((cells) => list(files(['pi1']), cells)),
-      'two hosts': list(files(['pi1', 'pi2']), 80),
+      'this machine and two hosts': list(
+        { ...files(['pi1', 'pi2']), actions: [...pick(BASE, 'mint-ca'), ...files(['pi1', 'pi2']).actions] },
+        80,
+      ),
+      'a warning in a low and in a tall window': [10, 100].map((rows) =>
+        list({ ...noted, findings: [{ ...finding, severity: 'warn' }] }, 60, rows),
+      ),
+      'a title of three rows': list(files(['pi1']), 30),
       'a long name': list(files([fill(26)]), 80),
       'a stop': list({ ...noted, findings: [{ ...finding, severity: 'stop' }] }, 40),
       'a note in a low and in a tall window': [list(noted, 40, 10), list(noted, 40, 100)],
@@ -160,6 +179,26 @@ test('entries of a plan are as in the file', async () => {
       'only sentences of details are wrapped': renderPlan(files(['pi1']), 40, 24).others[0]?.details(40, () => details),
     }),
   ).toMatchFileSnapshot('plan-edges.txt');
+});
+
+test.each<[string, string[], string[]]>([
+  ['a CA and a client', ['mint-ca', 'issue-client'], ['make a CA for this cluster, and your client certificate: 2']],
+  ['a CA after other work here', ['pi1 files', 'download', 'mint-ca'], [`${FILES}: 1`, 'download: 1', 'mint-ca: 1']],
+  ['other work here after a CA', ['mint-ca', 'download'], ['mint-ca: 1', 'download: 1']],
+  ['a CA on a host, and a client here', ['pi1 adopt-ca', 'issue-client'], ['adopt-ca: 1', 'issue-client: 1']],
+  ['a disk test before the start', ['mint-ca', 'pi1 measure-disk', 'pi1 start'], ['mint-ca: 1', `${START}: 2`]],
+  ['a disk test on another host', ['pi2 measure-disk', 'pi1 start'], ['measure-disk: 1', `${START}: 1`]],
+  ['files before the start', ['pi1 files', 'pi1 start'], [`${FILES}: 1`, `${START}: 1`]],
+])('the plan of a new cluster sums up %s, with so many actions in the details', (_case, steps, expected) => {
+  const actions = steps.map((each) => {
+    const [kind, host = 'controller'] = each.split(' ').reverse();
+    return { ...pick(BASE, 'files')[0], id: each, title: kind, kind, host } as Action;
+  });
+  const entries = renderPlan({ ...BASE, actions }, 120, 24).others.map(({ lines, details }) => {
+    const count = toTexts(details(120, () => ['action'])).filter((text) => text === ' action').length;
+    return `${toTexts(lines).join().split(/ {2,}/)[1]}: ${count}`;
+  });
+  expect(entries).toEqual(expected);
 });
 
 test.each<[string, Partial<Plan>]>([

@@ -116,6 +116,14 @@ test('the table of members is as in the file', async () => {
   await expect(joinCases(Object.fromEntries(cases))).toMatchFileSnapshot('table-edges-members.txt');
 });
 
+test('the table of members has no zones if no host has one, and never cuts a URL', () => {
+  const { profile } = toLoadedProfile({ ...CLUSTER, addressing: 'ip', hosts: [{ name: 'pi1', address: '10.0.11.1' }] });
+  expect([65, 64].map((cells) => toTexts(renderMemberTable(profile, {}, cells))[1])).toEqual([
+    ' pi1     10.0.11.1  · asking    none       https://10.0.11.1:2379',
+    ' pi1     10.0.11.1  · asking    none',
+  ]);
+});
+
 test('saved clusters are as in the file', async () => {
   const saved = (name: string, status: Partial<ProfileStatus>): SavedCluster => ({
     ...{ name, hosts: 3, topology: 'external' },

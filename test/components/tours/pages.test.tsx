@@ -89,6 +89,11 @@ test('upgrades, copies and restores start from what was typed before', async () 
   openPage(tour, 'restore', { page: 'restore', last: { kind: 'restore', file: 'old.db' } }, { checkOperation });
   await tour.reach('File: old.db');
   await tour.call(KEY.enter);
+  await tour.see('back', KEY.clear, ' ', KEY.tab, KEY.enter);
+  await tour.call(KEY.escape);
+  const listSnapshots = async () => [{ value: 'a.db', text: 'yesterday' }];
+  openPage(tour, 'the only snapshot', { page: 'restore' }, { listSnapshots });
+  await tour.see('File: a.db');
   await tour.compare('pages-proposals');
 });
 
@@ -121,6 +126,15 @@ test.each(['notify', 'copies', 'upgrade', 'members', 'profile', 'settings'] as c
     tour.close();
   },
 );
+
+test('a page says what it waits for, and can be left meanwhile', async () => {
+  const tour = new Tour();
+  const onBack = vi.fn();
+  openPage(tour, '', { page: 'restore', onBack }, { listSnapshots: hang });
+  await tour.reach(' ⠋ looking for snapshots', 'q');
+  expect(onBack).toHaveBeenCalledOnce();
+  tour.close();
+});
 
 test('the members show their warnings, and their form takes one host', async () => {
   const tour = new Tour();
@@ -181,6 +195,15 @@ test('leaving the certificates aborts the check of the hosts and declines its pr
   expect(listCertificates.mock.lastCall?.[1]?.signal.aborted).toBe(true);
 });
 
+test('automatic renewal shows what was set up, and leads to a reminder', async () => {
+  const tour = new Tour();
+  openPage(tour, '', { page: 'certificates' }, { setUpTimer: async () => [fill(58)] });
+  await tour.reach('By this computer', 'o');
+  await tour.reach(`\n\n ${fill(57)}\n x\n`, KEY.enter);
+  await tour.reach('File: ./homelab.ics', KEY.up, KEY.enter);
+  tour.close();
+});
+
 test('a key and a folder of the same name are marked apart', async () => {
   const tour = new Tour();
   const open = (title: string, names: string[]) => {
@@ -195,7 +218,9 @@ test('a key and a folder of the same name are marked apart', async () => {
   await tour.see('[x] a/', ' ', KEY.down, ' ', ' ');
   await tour.see('[ ] b', KEY.up, KEY.enter);
   await tour.call(KEY.enter, 'b');
-  await tour.call(LEFT, LEFT);
+  await tour.reach('❯ [x] b', KEY.down, ' ');
+  await tour.see('All keys', LEFT);
+  await tour.call(LEFT);
   open(
     'too many',
     Array.from({ length: 1002 }, (_, index) => `k${index}`),

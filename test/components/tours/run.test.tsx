@@ -6,11 +6,11 @@ import type { RunResult } from '../../../components/services.ts';
 import { fill } from '../marked.ts';
 import { defer, Tour } from '../tour.ts';
 
-function openRun(tour: Tour, more: Partial<RunScreenProps> = {}) {
+function openRun(tour: Tour) {
   const result = defer<RunResult>();
   const start = vi.fn<RunScreenProps['start']>(() => result.promise);
   const props = { start, prompts: new PromptQueue(), stop: new AbortController(), onDone: vi.fn() };
-  tour.open('', <RunScreen title="lab" {...props} {...more} />, 60);
+  tour.open('', <RunScreen title="lab" {...props} />, 60);
   return { ...props, end: result.resolve };
 }
 
@@ -46,6 +46,14 @@ test('events are shown without a tick of the clock', async () => {
     start.mock.lastCall?.[0]({ type: 'note', text });
     await tour.reach(text);
   }
+  tour.close();
+});
+
+test('a declined plan closes the screen without a key', async () => {
+  const tour = new Tour();
+  const { end, onDone } = openRun(tour);
+  end({ outcome: 'declined', summary: [] });
+  await vi.waitFor(() => expect(onDone).toHaveBeenCalledOnce(), 10_000);
   tour.close();
 });
 
