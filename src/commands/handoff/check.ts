@@ -97,8 +97,13 @@ export async function findBundle(
 async function readFiles(profile: Profile, { ca, cert, key }: ClientFiles): Promise<Required<TlsCredentials>> {
   const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
   const { credentials } = await readTarget({ endpoints: endpoints.join(','), cacert: ca, cert, key }, {});
-  return credentials as Required<TlsCredentials>;
+  const { caPem, certPem, keyPem } = credentials as Required<TlsCredentials>;
+  return { caPem: dropKeys(caPem), certPem: dropKeys(certPem), keyPem };
 }
+
+/** This machine keeps a client's key and certificate in one file. On hosts, other users may read the certificate's file. */
+const dropKeys = (pem: string): string =>
+  pem.replaceAll(/-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?-----END \1-----\s*/gs, '');
 
 export interface CheckResult {
   total: number;

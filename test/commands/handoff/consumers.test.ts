@@ -64,3 +64,15 @@ it('writes Prometheus’ targets, without a certificate where metrics need none'
   await broken.close();
   await expect(shown.join('\n')).toMatchFileSnapshot('consumers-prometheus.txt');
 });
+
+it('puts the private key into the key’s file alone', async () => {
+  await cluster.configure(consumer('k3s'));
+  await cluster.show(`handoff k3s ./lab.yaml ${FLAGS} --yes`);
+  const { caPem, certPem, keyPem = '' } = (await cluster.state.clients.read('root')) ?? {};
+  const read = (name: string) => other.files.get(`/etc/rancher/k3s/etcd/${name}`)?.text;
+  expect(['ca.pem', 'client.pem', 'client-key.pem'].map(read)).toEqual([
+    caPem,
+    certPem,
+    expect.stringContaining(keyPem),
+  ]);
+});
