@@ -53,3 +53,13 @@ it('says what to do if it is interrupted, or if the keys alone fill the database
   Object.assign(etcd, { isFull: false, isCrammed: false });
   await expect(shown.join('\n')).toMatchFileSnapshot('obstacles.txt');
 });
+
+it('finds all members from one endpoint, and repeats the flags in the commands that it names', async () => {
+  await cluster.show('certs export ./lab.yaml --client root --out root');
+  for (const member of etcd.members) Object.assign(member, { size: GIB, used: GIB / 8 });
+  Object.assign(etcd, { isFull: true, isCrammed: true });
+  const flags = '--endpoints URL --cacert root/ca.pem --cert root/root.pem --key root/root-key.pem';
+  const shown = await cluster.show(`defrag ${flags.replace('URL', etcd.members[0]?.clientUrl ?? '')} --yes`);
+  expect(shown).toContain('\npi2: etcd: defragment\n');
+  expect(shown).toContain(`  etcd-wizard defrag ${flags.replace('URL', 'https://127.0.0.1:ETCD-pi1')} --usage\n`);
+});

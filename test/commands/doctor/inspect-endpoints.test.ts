@@ -1,7 +1,7 @@
 /** Which host or embedded member belongs to which endpoint, and what a terminal shows meanwhile. */
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { inspectEndpoints, parseSshHost } from '../../../src/commands/doctor/inspect.ts';
 import { createInspectOptions } from '../../../src/commands/doctor/inspect-options.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
@@ -97,4 +97,23 @@ it.each([
   options.emit({ host: 'pi1', check: 'SSH', state: 'done' });
   options.emit({ host: 'pi2', check: 'SSH', state: 'failed', detail: 'no answer' });
   expect(messages).toEqual(expected);
+});
+
+it('keeps the names of endpoints if it is not clear which embedded member is meant', async () => {
+  const start = async () => (await startFakeEtcd()).url;
+  const [first, second, third, astray, other] = await Promise.all([start(), start(), start(), start(), start()]);
+  for (const [index, url] of [first, second, third].entries()) {
+    const folder = join(paths.cache, `try/run/m${index + 1}`);
+    await mkdir(folder, { recursive: true });
+    await writeFile(join(folder, 'etcd.conf'), `ETCD_ADVERTISE_CLIENT_URLS=${url}\n`);
+  }
+  onTestFinished(() => rm(join(paths.cache, 'try'), { recursive: true }));
+  const listNames = async (...urls: string[]) => (await inspect(urls)).map(({ name }) => name);
+  const [one, two] = [astray, other].map((url) => new URL(url).host);
+  expect(await listNames(first, astray)).toEqual(['m1', one, 'm2', 'm3']);
+  expect(await listNames(first, second, astray, other)).toEqual(['m1', 'm2', one, two, 'm3']);
+});
+
+it('reads the host of --ssh between blanks', () => {
+  expect(parseSshHost(' pi@pi1:2222 ')).toEqual({ user: 'pi', host: 'pi1', port: 2222 });
 });

@@ -94,3 +94,10 @@ it.each<[DoctorReport['inspectable'], 'possible' | 'likely', object[]]>([
   await choose('Paste an error', 'Check it');
   expect(calls).toEqual([['explain', 'first\nsecond'], ...targets.map((target) => ['diagnose', target])]);
 });
+
+it('explains no paste of blanks, and then no longer offers to check the log before it', async () => {
+  const pasted = { ...EMPTY, inspectable: { profile: 'lab' } };
+  const { choose, calls } = await open([pasted], { typed: ['line', '', ' ', ''] });
+  expect([await choose('Paste an error'), await choose('Paste an error')]).toEqual([['Check it'], []]);
+  expect(calls).toEqual([['explain', 'line']]);
+});

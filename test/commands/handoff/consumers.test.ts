@@ -65,6 +65,23 @@ it('writes Prometheus’ targets, without a certificate where metrics need none'
   await expect(shown.join('\n')).toMatchFileSnapshot('consumers-prometheus.txt');
 });
 
+it('records where the copy went, and replaces a CA that signed a client of this cluster before', async () => {
+  await cluster.configure(consumer('k3s'));
+  const [former, foreign] = await Promise.all([makeAuthority('former'), makeAuthority('foreign')]);
+  await cluster.state.clientLog.add((await former.issue({ role: 'client', commonName: 'root' })).certificatePem);
+  const file = '/etc/rancher/k3s/etcd/ca.pem';
+  const install = async (text: string) => {
+    other.files.set(file, { text });
+    await cluster.show(`handoff k3s ./lab.yaml ${FLAGS} --yes`);
+    return other.files.get(file)?.text;
+  };
+  const own = cluster.authority?.caPem;
+  expect(await install(`${own}${foreign.caPem}`)).toBe(`${own}${foreign.caPem}`);
+  expect(await install(former.caPem)).toBe(own);
+  const copies = (await cluster.state.clientLog.read()).flatMap(({ copies }) => copies);
+  expect(copies).toMatchObject([{ to: 'k3s on 127.0.0.1' }]);
+});
+
 it('puts the private key into the key’s file alone', async () => {
   await cluster.configure(consumer('k3s'));
   await cluster.show(`handoff k3s ./lab.yaml ${FLAGS} --yes`);
@@ -75,4 +92,12 @@ it('puts the private key into the key’s file alone', async () => {
     certPem,
     expect.stringContaining(keyPem),
   ]);
+});
+
+it('exits with 1 if the host does not reach a member with its files, and names that one', async () => {
+  await cluster.configure(consumer('k3s'));
+  other.routes.delete([...other.routes.keys()][1] ?? '');
+  expect(await cluster.show(`handoff k3s ./lab.yaml ${FLAGS} --yes`)).toMatch(
+    /\nChecked from 127\.0\.0\.1: 1 of 2 endpoints answer with these files\.\n {2}pi2: \S.*--- exit 1\n$/s,
+  );
 });

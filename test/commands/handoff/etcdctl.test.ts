@@ -1,5 +1,6 @@
 /** `handoff etcdctl --install`: the script for login shells on members, and the files of a user there. */
 import { beforeEach, expect, it } from 'vitest';
+import type { MemoryFile } from '../../hosts/memory-host.ts';
 import { MemoryCluster } from '../memory-cluster.ts';
 
 const cluster = new MemoryCluster();
@@ -48,4 +49,39 @@ it('gives a user a copy of the host’s own certificate, or another client’s',
   pi1.files.delete('/etc/etcd/ssl/client-key.pem');
   shown.push(await cluster.show(`${COMMAND} --yes --user pi`));
   await expect(shown.join('\n')).toMatchFileSnapshot('etcdctl-user.txt');
+});
+
+it.each<Partial<MemoryFile>>([{ mode: '600' }, { owner: 'pi' }, { group: 'users' }, { kind: 'directory' }])(
+  'writes the script again where it has %j',
+  async (change) => {
+    await cluster.show(`${COMMAND} --yes`);
+    Object.assign(pi2.files.get(SCRIPT) ?? {}, change);
+    expect(await cluster.show(`${COMMAND} --yes --json`)).toContain('{"changed":["pi2"],"problems":[]}');
+  },
+);
+
+it('records which user on which host has a copy of which certificate', async () => {
+  const listCopies = async () =>
+    (await cluster.state.clientLog.read()).flatMap(({ client, copies }) => copies.map(({ to }) => `${client}: ${to}`));
+  const own = await cluster.authority?.issue({ role: 'client', commonName: 'pi2' });
+  await cluster.state.saveIssued({ 'pi2/client': { certificatePem: own?.certificatePem ?? '', keySha256: '' } });
+  await cluster.show(`${COMMAND} --yes`);
+  expect(await listCopies()).toEqual([]);
+  await cluster.show(`${COMMAND} --yes --user pi`);
+  await cluster.show(`${COMMAND} --yes --user pat --client root`);
+  expect((await listCopies()).sort()).toEqual(['pi2: pi on pi2', 'root: pat on pi1', 'root: pat on pi2']);
+  const { caPem, certPem, keyPem = '' } = (await cluster.state.clients.read('root')) ?? {};
+  const sent = [...pi1.files.values()].filter(({ owner }) => owner === 'pat').map(({ text }) => text);
+  expect(sent).toEqual([caPem, certPem, expect.stringContaining(keyPem)]);
+});
+
+it('tries etcdctl as that user, and shows the last eight lines of a failure', async () => {
+  const users: unknown[] = [];
+  pi1.answer = ({ script, args }) => {
+    if (script.startsWith('id -gn')) return { stdout: 'users\n' };
+    users.push(...args);
+    return { code: 1, stdout: [...'abcdefghi\n'].join('\n') };
+  };
+  expect(await cluster.show(`${COMMAND} --yes --user pi --json`)).toContain('"problems":["pi1: b c d e f g h i"]');
+  expect(users).toEqual(['pi']);
 });

@@ -79,3 +79,15 @@ it('does not take damaged records for a lost quorum', async () => {
   await rm(damaged);
   await expect(shown.join('\n')).toMatchFileSnapshot('damaged.txt');
 });
+
+it('notes when the cluster was last healthy, for the doctor', async () => {
+  const { lastHealthy } = cluster.state;
+  await lastHealthy.save({ healthyAt: 1, members: {}, hosts: {} });
+  etcd.isFull = true;
+  await show(HEALTH);
+  expect((await lastHealthy.read())?.healthyAt).toBe(1);
+  etcd.isFull = false;
+  const before = Date.now();
+  await show(HEALTH);
+  expect((await lastHealthy.read())?.healthyAt).toBeGreaterThanOrEqual(before);
+});

@@ -240,6 +240,50 @@ describe('commands for saved profiles', () => {
     await expect(profile.deleteProfile(surroundings({ yes: true }).io, 'lab')).rejects.toMatchObject({ exitCode: 65 });
   });
 
+  it.each([false, true])('delete names the file (json: %s)', async (json) => {
+    await imported();
+    const { io, out } = surroundings({ yes: true, json });
+    await profile.deleteProfile(io, 'lab');
+    expect(out).toEqual([json ? JSON.stringify({ deleted: saved() }) : `Deleted ${saved()}`]);
+  });
+
+  it('delete asks nothing about a profile that is not there', async () => {
+    const { io, err } = surroundings({}, 'y\n');
+    await expect(profile.deleteProfile(io, 'lab')).rejects.toMatchObject({ code: 'no-such-profile' });
+    expect(err).toEqual([]);
+  });
+
+  it('export names the file in its question, keeps it private, and asks nothing for the same text', async () => {
+    await imported();
+    const target = file('precious');
+    await expect(profile.exportProfile(surroundings().io, 'lab', target)).rejects.toThrow(`Replace ${target}?`);
+    await profile.exportProfile(surroundings({ yes: true }).io, 'lab', target);
+    const { io, out } = surroundings({ json: true });
+    await profile.exportProfile(io, 'lab', target);
+    await profile.exportProfile(io, 'lab');
+    expect(out.map((line) => JSON.parse(line))).toEqual([{ path: target }, { text: TEXT }]);
+    expect(statSync(target).mode & 0o777).toBe(0o600);
+  });
+
+  it('export --answers names settings that no question asks for', async () => {
+    const { io, err } = surroundings();
+    await profile.exportProfile(
+      io,
+      file(
+        'schemaVersion: 1\nname: lab\nhosts: [{ name: a, address: 10.0.11.1 }]\netcd: { extraArgs: { snapshot-count: "7" } }',
+      ),
+      undefined,
+      { answers: true },
+    );
+    expect(err).toEqual(['No question asks for these, so they are not in it: etcd.extraArgs']);
+  });
+
+  it('validate refuses a saved profile whose file has another name in it', async () => {
+    await imported();
+    writeFileSync(saved(), TEXT.replace('name: lab', 'name: other'));
+    await expect(profile.validateProfile(surroundings().io, 'lab')).rejects.toThrow('other');
+  });
+
   it('show escapes control characters', async () => {
     const path = file(`${TEXT}# \x1b[2J\u202e\n`);
     const { io, out } = surroundings();
