@@ -1,6 +1,6 @@
 /** Where choices and finished runs lead, without drawing a screen. */
 import { describe, expect, test } from 'vitest';
-import { CLUSTER_ACTIONS } from '../../components/actions.ts';
+import { CLUSTER_ACTIONS, type ClusterAction } from '../../components/actions.ts';
 import { type Destination, findStart, followAction, followRun } from '../../components/navigate.ts';
 import type { RunOptions } from '../../components/places.ts';
 import type { RunResult, StartAt } from '../../components/services.ts';
@@ -89,3 +89,24 @@ test.each([
     });
   },
 );
+
+const name = 'lab';
+const run = (kind: string) => ({ to: 'run', name, options: { operation: { kind } } });
+
+test.each<[ClusterAction, object]>([
+  ['replay', { to: 'run', name }],
+  ['snapshot', run('save-snapshot')],
+  ['uninstall', run('uninstall')],
+  ['defrag', run('defrag')],
+  ['save-daily', run('save-daily')],
+  ['drill', run('drill')],
+  ['health', { to: 'health', name }],
+  ['diagnose', { to: 'doctor', start: { at: 'look', target: { profile: name } } }],
+  ['clone', { to: 'clone', name }],
+  ['delete', { to: 'forget', name }],
+  ['shell', { to: 'terminal', aside: { run: 'shell', name } }],
+  ['more', { to: 'page', page: { name } }],
+  ['backups', { to: 'page', page: { name, page: 'backups' } }],
+])('the action %s leads to %j', (action, expected) => {
+  expect(followAction(action, name, false)).toEqual(expected);
+});

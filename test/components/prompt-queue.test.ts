@@ -1,6 +1,7 @@
 /** The order of prompts, their answers, and what a password's consent covers. */
 import { expect, it, vi } from 'vitest';
 import { type Prompt, PromptQueue } from '../../components/prompt-queue.ts';
+import { hideSecrets } from '../../src/base/secrets/hide.ts';
 
 const key = (host: string) => ({ host, address: '10.0.11.1', type: 'ssh-ed25519', fingerprint: 'SHA256:abc' });
 const PASSWORD = { id: 'pi1', kind: 'ssh-password', prompt: 'Password', retry: false } as const;
@@ -80,3 +81,11 @@ it.each([
     expect(await answered).toBe(typed);
   },
 );
+
+it('a typed secret is hidden in later output', async () => {
+  const queue = new PromptQueue();
+  const answered = queue.interaction.secret(PASSWORD);
+  getShown(queue, 'secret').answer('zq3-zq3-zq3');
+  await answered;
+  expect(hideSecrets('said zq3-zq3-zq3')).not.toContain('zq3');
+});

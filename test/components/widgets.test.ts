@@ -172,6 +172,7 @@ describe('meters', () => {
     [0.2, '1 ms'],
     [1.5, '2 ms'],
     [2.5, '5 ms'],
+    [5, '5 ms'],
     [5.5, '10 ms'],
     [130, '200 ms'],
   ])('the scale for %s ends at %s', (value, expected) => {
@@ -184,6 +185,7 @@ describe('meters', () => {
 
   it.each([
     [[undefined], undefined],
+    [[1, 3], { min: 1, median: 2, max: 3 }],
     [[10, undefined, 2, 9], { min: 2, median: 9, max: 10 }],
     [[10, 1, 2, 4], { min: 1, median: 3, max: 10 }],
   ])('%j are summarized as %j', (values, expected) => {

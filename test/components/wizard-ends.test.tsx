@@ -13,7 +13,7 @@ const FAILED: HostProbe = { state: 'failed', what: 'refused', next: [] };
 const waitFor = (check: () => void) => vi.waitFor(check, { timeout: 4000, interval: 2 });
 
 function open(at: QuestionId, answers: Answers, more: Partial<AppServices> = {}, props: Partial<WizardProps> = {}) {
-  const { services } = wizardAt(at, answers, undefined, { cluster: more });
+  const { services } = wizardAt(at, answers, Object.keys(answers) as QuestionId[], { cluster: more });
   const given = { services, prompts: new PromptQueue(), onCancel: vi.fn(), onDraft: vi.fn(), onSaved: vi.fn() };
   const drawing = draw(<Wizard {...given} {...props} />);
   onTestFinished(drawing.close);
@@ -34,7 +34,13 @@ describe('the end of the wizard', () => {
     await waitFor(() => expect(deleting.calls).toHaveLength(1));
     expect(onSaved).not.toHaveBeenCalled();
     deleting.calls[0]?.resolve();
-    const draft = { version: 1, current: 'review', answers: LAB, typed: {} };
+    const draft = {
+      version: 1,
+      current: 'review',
+      answers: LAB,
+      answered: expect.arrayContaining(['hosts']),
+      typed: {},
+    };
     await waitFor(() => expect(onSaved.mock.calls).toMatchObject([[{ name: 'lab' }, false, draft]]));
   });
 
@@ -120,4 +126,27 @@ describe('hosts that are still connecting after Enter', () => {
     await press(KEY.clear, 'admin', KEY.enter);
     await waitFor(() => expect(list().slice(3)).toEqual(['admin@pi2', 'admin@pi3']));
   });
+});
+
+test('the settings of a saved cluster are left from their list only, and have no keys of a new cluster', async () => {
+  const onCancel = vi.fn();
+  const { shows, press, text } = open('review', LAB, {}, { settingsOf: 'lab', onCancel });
+  await shows('lab   settings');
+  expect(text()).not.toMatch(/\^X|\^R/);
+  await press(KEY.down, KEY.enter);
+  await shows('❯ lab');
+  await press(KEY.escape);
+  await shows('Show the plan');
+  expect(onCancel).not.toHaveBeenCalled();
+  await press(KEY.escape);
+  await waitFor(() => expect(onCancel).toHaveBeenCalledTimes(1));
+});
+
+test('a choice starts at the former answer, and n at the CA opens the names of the certificates', async () => {
+  const { shows, press, text } = open('caSource', { ...LAB, caSource: 'existing' });
+  await shows('n more names');
+  expect(text()).toMatch(/❯ .*existing/i);
+  expect(text()).toMatch(/^ {3}pi1 {2}10\.0\.11\.1$/m);
+  await press('n');
+  await shows('other names');
 });

@@ -24,3 +24,9 @@ it('a former profile that cannot be deleted fails the saving under a new name', 
   const services = fakeServices({ pace: 1, cluster: { deleteProfile: () => Promise.reject(new Error('read-only')) } });
   await expect(withSavedDraft(services, DRAFT, 'lab').saveProfile(CLUSTER)).rejects.toThrow('read-only');
 });
+
+it('a profile that cannot be saved under a new name keeps the former one', async () => {
+  const services = fakeServices({ pace: 1, cluster: { saveProfile: () => Promise.reject(new Error('full')) } });
+  await expect(withSavedDraft(services, DRAFT, 'lab').saveProfile(CLUSTER)).rejects.toThrow('full');
+  expect(services.removed).toEqual([]);
+});

@@ -1,7 +1,7 @@
 /** Folders of runs: private, removed with the run or by the next one, and never anybody else's. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -35,6 +35,21 @@ describe('folder of an embedded cluster', () => {
     await run.remove();
     expect(existsSync(run.path)).toBe(false);
   });
+
+  it.runIf(process.platform === 'linux')(
+    'is another for each run, and names its process with the start time',
+    async () => {
+      const [first, second] = [await createRunFolder(cache), await createRunFolder(cache)];
+      expect(first.path).toMatch(/\/try\/run-[\da-f]{8}$/);
+      expect(second.path).not.toBe(first.path);
+      const started = /\) (?:\S+ ){19}(\d+) /.exec(await readFile('/proc/self/stat', 'utf8'))?.[1];
+      const owner = join(first.path, '.etcd-wizard-run');
+      expect([await readFile(owner, 'utf8'), (await stat(owner)).mode & 0o777]).toEqual([
+        `${process.pid} ${started}\n`,
+        0o600,
+      ]);
+    },
+  );
 
   it('is removed by the next run after a crash', async () => {
     const crashed = await createLeftover('run-crashed', `${getEndedPid()} 12345\n`);
