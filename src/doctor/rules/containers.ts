@@ -22,7 +22,7 @@ const BITNAMI = '/bitnami/etcd';
 const isService = ({ raw }: LogLine, below?: LogLine): boolean =>
   /^[\w.-]+:$/.test(raw) && below?.raw.startsWith('-') === false;
 
-/** Rows about one container: from its name, or the image before, to the next image, or a command with the rows that it goes on in. */
+/** Rows about one container: from its name, or the image before, to the next name or image, or a command with the rows that it goes on in. */
 function findRows(lines: readonly LogLine[]): readonly LogLine[] {
   const rows = lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
   const isImage = ({ raw }: LogLine): boolean => /^image:/.test(raw);
@@ -32,7 +32,9 @@ function findRows(lines: readonly LogLine[]): readonly LogLine[] {
     const start = rows.findLastIndex(
       (line, index) => index < at && (isImage(line) || isService(line, rows[index + 1])),
     );
-    return rows.slice(start + 1, next < 0 ? undefined : next);
+    if (next < 0) return rows.slice(start + 1);
+    const end = rows.findLastIndex((line, index) => index > at && index < next && isService(line, rows[index + 1]));
+    return rows.slice(start + 1, end < 0 ? next : end);
   }
   const command = findCommand(rows, RUN);
   return /\betcd\b/.test(command.text) ? command.rows : [];
