@@ -36,3 +36,13 @@ describe('the lines of a pasted text', () => {
     ]);
   });
 });
+
+it.each([
+  ['crictl logs 1a', '/etc/kubernetes/pki/etcd', 'ca', 'healthcheck-client'],
+  ['journalctl -u rke2-server.service', '/var/lib/rancher/rke2/server/tls/etcd', 'server-ca', 'server-client'],
+])('commands for a text with "%s" have the files in %s', (sign, folder, ca, client) => {
+  const [finding] = explainText(`$ ${sign}\netcdserver: mvcc: database space exceeded`).diagnosis.findings;
+  expect(finding?.fix.commands.find((each) => each.includes('etcdctl '))).toContain(
+    `--cacert=${folder}/${ca}.crt --cert=${folder}/${client}.crt --key=${folder}/${client}.key`,
+  );
+});

@@ -58,3 +58,24 @@ describe('explainLogs', () => {
     expect(found.map(({ id }) => id)).toEqual(['file-missing']);
   });
 });
+
+describe('explainLogs names', () => {
+  const explain = (...lines: string[]) => explainLogs([{ host: 'pi1', lines }]).map(({ id }) => id);
+
+  it('four causes at most', () => {
+    const lines = [
+      'listen tcp 10.0.0.1:2380: bind: address already in use',
+      'listen tcp 10.0.0.1:2380: bind: cannot assign requested address',
+      'open /a.pem: no such file or directory',
+      'tls: private key does not match public key',
+      'flag provided but not defined: -colour',
+      'write /a: no space left on device',
+    ];
+    expect(explain(...lines)).toHaveLength(4);
+  });
+
+  it('no mere possibility', () => {
+    expect(explainText('context deadline exceeded').diagnosis.findings).not.toEqual([]);
+    expect(explain('context deadline exceeded')).toEqual([]);
+  });
+});
