@@ -16,6 +16,7 @@ import {
   fileIsReadable,
   folderIsWritable,
   hostHasAddress,
+  memberIsListed,
   nameResolves,
   portIsFree,
   portIsOpen,
@@ -87,6 +88,11 @@ check(portIsFree, 'the port in use', [
 ]);
 check(portIsOpen, 'the dialled port', [
   ['is open', 'etcd listens at 10.0.0.5:2379.', listens(2379, 'etcd')],
+  [
+    'is open without a name',
+    'A program listens at 10.0.0.5:2379.',
+    { listeners: [{ address: '10.0.0.5', port: 2379 }] },
+  ],
   ['is closed', undefined, listens(2380, 'etcd')],
 ]);
 
@@ -94,6 +100,8 @@ const PEER = { raw: 'peerTLS: cert = /peer.pem, key = /key.pem' };
 const CLIENT = { raw: 'ClientTLS: cert = /server.pem, key = /key.pem' };
 const DIALS = { side: 'dialler', port: 'peer' } as const;
 const ACCEPTS = { side: 'acceptor', port: 'client' } as const;
+const ITSELF = { ...ACCEPTS, remote: '127.0.0.1', row: 1 };
+const GATEWAY = { raw: 'grpc: addrConn.createTransport failed to connect to {127.0.0.1:2379}', row: 2 };
 const verified = { verified: ['/other.pem', '/server.pem', '/peer.pem'] };
 check(chainIsVerified, 'a verified file', [
   ['is presented to peers', 'openssl verifies /peer.pem.', verified, [DIALS, CLIENT, PEER]],
@@ -106,6 +114,14 @@ check(chainIsVerified, 'a verified file', [
     [{ ...ACCEPTS, error: 'remote error' }, CLIENT],
   ],
   ['is not that of a refused client', undefined, verified, [ACCEPTS, CLIENT]],
+  [
+    'is that of the gateway, which complains later',
+    'openssl verifies /server.pem.',
+    verified,
+    [ITSELF, CLIENT, GATEWAY],
+  ],
+  ['is not that of a client after the gateway', undefined, verified, [{ ...ITSELF, row: 3 }, CLIENT, GATEWAY]],
+  ['is not that of a client on another host', undefined, verified, [{ ...ITSELF, remote: 'pi2' }, CLIENT, GATEWAY]],
   ['says nothing of a line without a connection', undefined, verified, [{}, CLIENT]],
   ['is that of another host', undefined, verified, [DIALS, { ...PEER, host: 'pi2' }]],
   ['is one of two', undefined, verified, [DIALS, PEER, { raw: 'peerTLS: cert = /other.pem' }]],
@@ -116,6 +132,7 @@ const USABLE = 'The certificate /peer.pem is for servers and clients.';
 check(certificateHasUsages, 'a certificate without limits', [
   ['is presented', USABLE, shows({ path: '/other.pem' }, { path: '/peer.pem', usages: [] }), [DIALS, PEER]],
   ['is named by the line', USABLE, shows({ path: '/peer.pem', usages: [] }), [{ raw: 'bad: /peer.pem' }]],
+  ['is not known to have none', undefined, shows({ path: '/peer.pem' }), [DIALS, PEER]],
   ['is of no known file', undefined, shows({ usages: [] })],
 ]);
 
@@ -130,6 +147,7 @@ const renewed = (notBefore: number, notAfter: number) =>
 const VALID = 'The certificate /a is valid until 2025-05-01T00:00:00Z.';
 check(certificateIsValid, 'a certificate', [
   ['is valid from the time of the line', VALID, renewed(MARCH, MAY), [{ ...EXPIRED, at: MARCH }]],
+  ['is renewed beside another one', VALID, [renewed(MARCH, MAY), shows({ path: '/b' })], [{ ...EXPIRED, at: MARCH }]],
   ['ends at the time of the line', undefined, renewed(JANUARY, MARCH), [{ ...EXPIRED, at: MARCH }]],
   ['is renewed, at an unknown time', undefined, renewed(0, MAY), [EXPIRED]],
   ['has another end than the refused one', undefined, shows({ notAfter: MAY }), [{ ...EXPIRED, at: MARCH }]],
@@ -184,6 +202,14 @@ check(clientIsServed, 'a client', [
 const refuses = (remote: string): Partial<LogLine> => ({ side: 'acceptor', port: 'peer', remote });
 check(refusingMemberIsHealthy, 'a healthy member', [
   ['has refused all its peers', WELL, [listed(3), ALL], [refuses('pi2'), refuses('pi3')]],
+  [
+    'has refused one for another reason',
+    undefined,
+    [listed(3), ALL],
+    [refuses('pi2'), { ...refuses('pi3'), error: 'EOF' }],
+  ],
+  ['has refused one as a client', undefined, [listed(3), ALL], [refuses('pi2'), { ...refuses('pi3'), port: 'client' }]],
+  ['is one of two that refuse', undefined, [listed(3), ALL], [refuses('pi2'), { ...refuses('pi3'), host: 'pi2' }]],
   ['has refused one of two', undefined, [listed(3), ALL], [refuses('pi2')]],
 ]);
 
@@ -201,4 +227,13 @@ check(endedEtcdIsRunning, 'a running etcd', [
 ]);
 check(alarmIsOff, 'an alarm', [
   ['is gone from the last list', 'No alarm is raised.', [{ alarms: ['NOSPACE'] }, { alarms: [] }]],
+]);
+
+const named = (name: string): Shown => ({
+  memberList: [{ id: '1', name, peerUrls: [], clientUrls: [], isLearner: false }],
+});
+check(memberIsListed, 'the last list', [
+  ['has the member that the line names', 'The member list has kv, which is started.', [named('old'), named('kv')]],
+  ['has the member that logged it', 'The member list has pi1, which is started.', named('pi1')],
+  ['has another member', undefined, named('pi2')],
 ]);

@@ -120,6 +120,7 @@ export const IN_FORCE: Group[] = [
     rule: detectOtherCertificate,
     rows: [
       ['a refused certificate that is not the file’s', otherPair, answers({ stage: 'tls' })],
+      ['the same with an unknown key', otherPair, file('server-key', { key: undefined }), answers({ stage: 'tls' })],
       ['not: an accepted certificate that is not the file’s', otherPair],
       ['not: a file that does not match its key', holdsOther('server-cert'), answers({ stage: 'tls' })],
     ],
