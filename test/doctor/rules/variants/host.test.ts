@@ -78,6 +78,16 @@ itObserves('host', [
   ],
   ['apparmor-denied', unit('ProtectSystem=strict'), [['ignores the unit of a member that runs']]],
   [
+    'apparmor-denied',
+    all(stopped, logs('pi3', 'open /a.pem: permission denied'), unit('User=store', 'Group=staff')),
+    [
+      ['reports a group that no file has'],
+      ['ignores the group of the files', unit('User=store', 'Group=etcd')],
+      ['ignores the group of the user', unit('User=staff', 'Group=staff')],
+      ['ignores it if a file is denied by itself', ({ pi3 }) => assign(pi3.files['peer-key'], { denied: '/etc' })],
+    ],
+  ],
+  [
     'service-environment',
     stopped,
     [
