@@ -9,6 +9,7 @@ import { CATALOGUE } from './catalogue.ts';
 import { diagnose } from './diagnose.ts';
 import type { ClientEvidence, Evidence, FileEvidence, LogLine, Manager, ManagerKind } from './evidence.ts';
 import { fillCommands } from './fix/commands.ts';
+import { listSurroundings } from './fix/surroundings.ts';
 import { LogCollector, type LogOrigin } from './log/lines.ts';
 import { detectManager } from './log/manager.ts';
 import { readPastedMembers } from './log/pasted-settings.ts';
@@ -140,7 +141,9 @@ function getUsualFiles({ kind, name = '' }: Manager): ReturnType<typeof readClie
 
 /** The client's files by their names alone, for commands. */
 function readClient(lines: readonly LogLine[], manager?: Manager): { client?: ClientEvidence } {
-  const files = readClientFiles(lines) ?? (manager && getUsualFiles(manager));
+  // OpenShift and other distributions also have static pods, but not kubeadm's files.
+  const isUsual = manager !== undefined && listSurroundings({ door: 'lines', lines }).length === 0;
+  const files = readClientFiles(lines) ?? (isUsual ? getUsualFiles(manager) : undefined);
   if (files === undefined) return {};
   const toFile = (path: string): FileEvidence => ({ path, exists: true, certificates: [] });
   const [ca, certificate, key] = [files.ca, files.certificate, files.key].map(toFile);

@@ -46,3 +46,8 @@ it.each([
     `--cacert=${folder}/${ca}.crt --cert=${folder}/${client}.crt --key=${folder}/${client}.key`,
   );
 });
+
+it('commands for OpenShift have no files of kubeadm', () => {
+  const text = '$ oc get pods -n openshift-etcd\n$ crictl logs 1a\netcdserver: mvcc: database space exceeded';
+  expect(explainText(text).diagnosis.findings[0]?.fix.commands.at(-1)).toMatch(/ etcdctl alarm disarm$/);
+});
