@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { Home } from '../command.ts';
 import { LivingCluster } from '../living-cluster.ts';
+import { MemoryEtcd } from '../memory-etcd.ts';
 
 describe('for a cluster that runs', () => {
   const cluster = new LivingCluster();
@@ -55,6 +56,13 @@ describe('for a profile', () => {
   4. back
 Number [1]: settings
 Nothing was changed.`);
+  });
+
+  it('without a client certificate it still opens a snapshot, and says why it cannot compare', async () => {
+    await writeFile(join(home.path, 'empty.db'), new MemoryEtcd(() => {}).formatSnapshot());
+    const fields = 'hosts: [{ name: pi1, address: 127.0.0.1 }]';
+    const { stderr } = await menu(fields, 'backups', 'restore single keys', './empty.db', '<');
+    expect(stderr).toMatch(/client certificate.*\n\nAll keys\nThere are no keys in it\.\n/s);
   });
 
   it('with settings that no question asks for a clone names them', async () => {

@@ -92,7 +92,7 @@ it('gives the reminder of each cluster an id of its own, by the token that it ru
   const ids = [await readId()];
   await cluster.configure('etcd: { token: written }');
   ids.push(await readId());
-  await cluster.state.saveResolved({ token: 'decided' });
+  await cluster.state.saveResolved({ token: 'decided', versions: {} });
   ids.push(await readId(), await readId());
   expect([new Set(ids).size, ids[2]]).toEqual([3, ids[3]]);
 });

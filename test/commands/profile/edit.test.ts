@@ -166,3 +166,16 @@ it.each([
 it('profile edit reports an editor that was killed', async () => {
   await expect(edit([], '', {}, 'kill $$')).rejects.toThrow(/ended with an error \(SIGTERM\)\. Nothing was changed\.$/);
 });
+
+it('profile edit gives the editor a hidden copy that only this user can read', async () => {
+  await edit([], '', {}, 'ls -l "$2" >"$1/../seen"');
+  expect(readFileSync(join(root, 'seen'), 'utf8')).toMatch(/^-rw-------.*\/profiles\/\.lab\.edit\.yaml\n$/);
+});
+
+it('profile edit lets a file of the user’s own have another name, but no saved profile', async () => {
+  const renamed = TEXT.replace('name: lab', 'name: attic');
+  expect((await edit([renamed], 'n\n')).said).toContain('name is "attic"; the file’s name says "lab".');
+  rmSync(join(root, 'prepared'), { recursive: true });
+  writeFileSync(join(root, 'own.yaml'), TEXT);
+  expect((await edit([renamed], '', {}, '', join(root, 'own.yaml'))).code).toBe(0);
+});

@@ -97,3 +97,12 @@ it('shows the keys of a file, and brings back those that are wanted', async () =
     other: 'other before',
   });
 });
+
+it('packs nothing if the user declines, or gives only a passphrase', async () => {
+  await writeFile(join(cluster.path, 'passphrase'), 'correct horse battery\n', { mode: 0o600 });
+  const question = 'Pack these into one file';
+  expect(await show(`${SAVE} --to ~/saved`, { isTyped: true, input: 'n\n' })).toContain(question);
+  const unasked = await show(`${SAVE} --to ~/saved --yes --passphrase-file passphrase`, { isTyped: true });
+  expect([unasked.includes(question), unasked.includes('--with-state')]).toEqual([false, true]);
+  expect((await readdir(join(cluster.path, 'saved'))).filter((name) => !name.endsWith('.db'))).toEqual([]);
+});

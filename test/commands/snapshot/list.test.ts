@@ -76,3 +76,19 @@ it('names the flag of a schedule that is wrong, and the lines for a profile in a
     shown.push(await cluster.show(`snapshot schedule ./lab.yaml ${options}`));
   await expect(shown.join('\n')).toMatchFileSnapshot('schedule.txt');
 });
+
+it('lists only the copies with --from, also without a schedule, and fails if they cannot be read', async () => {
+  const file = 'lab-pi1-20260102T143000Z-r7-0123456789ab.db';
+  const list = async () => {
+    const line = `${LIST} --from /mnt/no-disk --json`.split(' ');
+    const { code, stdout } = await cluster.run(line, { withoutTranscript: true });
+    return [code, JSON.parse(stdout)];
+  };
+  pi1.answer = () => ({ stdout: file });
+  expect(await list()).toEqual([0, { copies: [{ file, at: '2026-01-02T14:30:00.000Z' }] }]);
+  for (const host of [pi1, pi2]) host.answer = () => ({ code: 1, stderr: 'no space left' });
+  expect(await list()).toEqual([
+    1,
+    { error: expect.objectContaining({ why: expect.stringContaining('no space left') }) },
+  ]);
+});
