@@ -4,6 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { sha256 } from '../../src/base/sha256.ts';
 import { createFacts } from '../../src/ca/types.ts';
+import { renderHostRenewal } from '../../src/ca/vault/host-renewal.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import type { PlanInput } from '../../src/plan/input.ts';
 import { gather, inspectFormerHost } from '../../src/replay/gather.ts';
@@ -11,6 +12,7 @@ import type { ConvergeOptions } from '../../src/replay/options.ts';
 import { createPlanner } from '../../src/replay/planner.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { serveChanging } from '../health/changing-members.ts';
+import { makeAuthority } from '../health/cluster.ts';
 import { answeringHost } from '../hosts/answering-host.ts';
 import { RequestHome } from '../operations/request-home.ts';
 import { ca } from '../plan/external-ca.ts';
@@ -154,4 +156,34 @@ describe('a host whose inspection', () => {
     await expect(gather({ profile, transports: fail(error), signal, emit: () => expect.fail() })).rejects.toBe(error);
     await expect(inspectFormerHost(former, fail(error))).rejects.toBe(error);
   });
+});
+
+it.each([true, false])('hosts that renew from Vault get its CA if the profile names one: %s', async (hasCaFile) => {
+  const { caPem } = await makeAuthority();
+  const caFile = `${state.folder}/vault-ca.pem`;
+  await mkdir(state.folder, { recursive: true });
+  await writeFile(caFile, caPem);
+  const vault = {
+    ...{ address: 'https://vault.invalid', auth: 'approle', roleId: '{host}', renewOnHosts: true },
+    ...{ roles: { server: 'server', peer: 'peer', client: 'client' }, ...(hasCaFile && { caFile }) },
+  } as const;
+  const profile = profileOf({ ca: { source: 'vault', vault } });
+  const connect = (name: string, records: string) =>
+    [name, answeringHost(name, () => ({ stdout: formatEmptyReport(records) }))] as const;
+  const inputs: PlanInput[] = [];
+  const options = {
+    // No ports are dialled for an embedded cluster.
+    ...{ profile, state, signal, takeOver: [], now: () => 0, emit() {}, embedded: { root: '/embedded' } },
+    operation: { allowed: {}, plan: { replace: () => ({ findings: [], actions: [] }) } },
+    onPlanned: (input: PlanInput) => inputs.push(input),
+  };
+  const hosts = new Map([connect('pi1', 'package\tapk\n'), connect('pi2', '')]);
+  await (await createPlanner(options as never, hosts, [], {} as never, 'STAMP'))();
+  const render = (host: string, isAlpine: boolean) =>
+    renderHostRenewal({
+      ...{ profile, vault: profile.ca.vault as never, host, isAlpine },
+      init: inputs[0]?.facts[0]?.init as never,
+      caPem: hasCaFile ? `${caPem.trim()}\n` : undefined,
+    });
+  expect(inputs[0]?.hostRenewals).toEqual({ pi1: render('pi1', true), pi2: render('pi2', false) });
 });

@@ -27,5 +27,9 @@ describe('a restart', () => {
     expect(stopsOf(plan(world))).toBe('restore-unfinished');
     expect(plan(world).actions).toEqual([]);
     expect(stopsOf(plan(newWorld()))).toBe('no-members');
+    expect(plan(newWorld()).findings.find(({ id }) => id === 'no-members')).toMatchObject({
+      what: 'No host has a member of homelab yet.',
+      remedy: ['To build the cluster:', 'etcd-wizard replay homelab'],
+    });
   });
 });

@@ -11,9 +11,16 @@ import { profileOf } from '../../etcd/fixtures.ts';
 
 type Install = ActionOf<'install-package'>;
 
-async function install(manager: Install['manager'], output: string, privilege: Transport['privilege'] = 'sudo') {
+async function install(
+  manager: Install['manager'],
+  output: string,
+  privilege: Transport['privilege'] = 'sudo',
+  more = {},
+) {
+  const asked: unknown[] = [];
   const events: RunEvent[] = [];
   const exec: Transport['exec'] = async (_, options) => {
+    asked.push(options);
     for (const line of output.split('\n')) options?.onLine?.(line, 'stdout');
     return { code: 1, stdout: Buffer.from(output), stderr: Buffer.alloc(0), elapsedMs: 1 };
   };
@@ -34,10 +41,11 @@ async function install(manager: Install['manager'], output: string, privilege: T
     commands: ['apk add etcd'],
     packages: ['etcd'],
     ...(manager && { manager }),
+    ...more,
   };
   const error = await installPackage(context, action).catch((caught: unknown) => caught);
   if (!(error instanceof WizardError)) throw new Error('it did not fail');
-  return { error, waiting: events.flatMap((event) => (event.type === 'waiting' ? [event.reason] : [])) };
+  return { error, asked, waiting: events.flatMap((event) => (event.type === 'waiting' ? [event.reason] : [])) };
 }
 
 const NOTHING = 'ERROR: unable to select packages:\n  etcd (no such package):\n    required by: world[etcd]\n';
@@ -89,6 +97,11 @@ it.each<[Install['manager'], string, RegExp]>([
 });
 
 it.each<[Install['manager'], string, string]>([
+  [
+    undefined,
+    'Waiting for cache lock: It is held by process 812 (unattended-upgr)',
+    'apt is in use by unattended-upgr (process 812)',
+  ],
   ['apk', 'Waiting for repository lock', 'apk is in use by another program'],
   ['dnf', 'Waiting for process with pid 4711 to finish.', 'dnf is in use by process 4711'],
   ['dnf', 'Waiting for another transaction.', 'dnf is in use by another program'],
@@ -102,4 +115,16 @@ it.each<[Transport['privilege'], string[]]>([
   ['root', ['apk update', 'apk add etcd']],
 ])('a failed installation shows commands to try that fit the privilege %s', async (privilege, commands) => {
   expect((await install('apk', NOTHING, privilege)).error.next).toEqual(['Try it on the host:', ...commands]);
+});
+
+it.each([
+  [{}, ['etcd']],
+  [{ reinstalls: true }, ['--reinstall', 'etcd']],
+])('an installation with %j has a quarter of an hour for %j', async (more, args) => {
+  expect((await install('apk', NOTHING, 'root', more)).asked).toMatchObject([{ args, timeoutMs: 900_000 }]);
+});
+
+it('a failed installation shows only the last of its commands', async () => {
+  const { error } = await install('apk', NOTHING, 'root', { commands: ['first', 'apk add etcd'] });
+  expect(error.next).toEqual(['Try it on the host:', 'apk update', 'apk add etcd']);
 });

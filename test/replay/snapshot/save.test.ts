@@ -1,7 +1,9 @@
 /** A snapshot of members in memory, tried out by a host that only answers. No machine has their release of etcd. */
 import { createHash } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { EndpointClient } from '../../../src/health/endpoint.ts';
+import { EndpointError } from '../../../src/health/failure.ts';
 import { PROBE_TOOLS } from '../../../src/hosts/scripts/snapshot-check.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import { takeSnapshot } from '../../../src/replay/snapshot/save.ts';
@@ -70,4 +72,49 @@ it.each<[string, Given]>([
   ['can be interrupted', { signal: AbortSignal.abort() }],
 ])('a snapshot %s', async (_, given) => {
   expect(await take(given)).toMatchSnapshot();
+});
+
+describe('while a snapshot is copied', () => {
+  afterEach(() => void vi.restoreAllMocks());
+  const hashOf = (hash: number, compacted: number) => ({ revision: 9, hash, compacted });
+
+  it.each([
+    ['no compaction needs no second checksum', hashOf(77, 0), hashOf(1, 0), [undefined], true],
+    ['a compaction has the checksum read again', hashOf(1, 3), hashOf(77, 0), [undefined, 9], true],
+    ['a refused checksum leaves it unverified', hashOf(1, 3), undefined, [undefined, 9], false],
+  ])('%s', async (_, first, second, revisions, isVerified) => {
+    const hashKeys = vi.spyOn(EndpointClient.prototype, 'hashKeys').mockResolvedValueOnce(first);
+    if (second) hashKeys.mockResolvedValue(second);
+    else hashKeys.mockRejectedValue(new EndpointError('etcd', 'etcd', 'permission denied'));
+    expect(await take({ hash: 77 })).toContain(`verified: ${isVerified}`);
+    expect(hashKeys.mock.calls.map(([revision]) => revision)).toEqual(revisions);
+  });
+
+  it('a transfer that breaks off leaves no file', async () => {
+    vi.spyOn(EndpointClient.prototype, 'snapshot').mockImplementation(async function* () {
+      yield { bytes: ZEROS, remaining: ZEROS.length };
+      throw new EndpointError('tcp', 'refused', 'the connection was reset');
+    });
+    expect(await take({})).toMatchSnapshot();
+  });
+
+  it('a connection that breaks at the second checksum leaves no file', async () => {
+    vi.spyOn(EndpointClient.prototype, 'hashKeys')
+      .mockResolvedValueOnce(hashOf(1, 3))
+      .mockRejectedValue(new EndpointError('tcp', 'refused', 'the connection was reset'));
+    const text = await take({});
+    expect(text).toContain('The snapshot of pi2 broke off: the connection was reset.');
+    expect(text).not.toContain('files:');
+  });
+
+  it('progress is reported for each tenth of the data', async () => {
+    const change = (etcd: MemoryEtcd) =>
+      vi.spyOn(EndpointClient.prototype, 'snapshot').mockImplementation(async function* () {
+        const all = etcd.formatSnapshot();
+        for (let at = 0; at < all.length; at += 256)
+          yield { bytes: all.subarray(at, at + 256), remaining: Math.max(0, all.length - at - 256) };
+      });
+    const shares = [...(await take({ change })).matchAll(/share: (\S+)/g)].map(([, share]) => Number(share));
+    expect(shares.map((share) => Math.floor(share * 20))).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  });
 });
