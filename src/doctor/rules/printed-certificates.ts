@@ -272,7 +272,11 @@ function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence):
       : [];
   if (name === undefined) return [];
   return {
-    id: isEmpty ? 'certificate-without-san' : refused.length > 0 ? 'peer-san-missing' : 'server-san-missing',
+    id: isEmpty
+      ? 'certificate-without-san'
+      : refused.some(({ port }) => port !== 'client')
+        ? 'peer-san-missing'
+        : 'server-san-missing',
     title: isEmpty
       ? t`The certificate is made without any name or address, so no client accepts it`
       : t`The certificate is made for other addresses, and not for {name}`,
