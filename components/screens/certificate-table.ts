@@ -148,7 +148,12 @@ export function renderWarnings(
     rotation !== undefined
       ? say('warn', t`${rotation} n goes on.`)
       : rows.some((row) => isCa(row) && (row.state === 'due' || row.state === 'expired')) &&
-        say('warn', t`A CA expires soon, and everything it signed with it: n replaces it.`),
+        say(
+          'warn',
+          rows.some((row) => isCa(row) && row.state === 'expired')
+            ? t`A CA has expired, and everything it signed with it: n replaces it.`
+            : t`A CA expires soon, and everything it signed with it: n replaces it.`,
+        ),
     pendingRequests !== undefined && [
       say('warn', t`${pendingRequests}. To see them, and to import what comes back signed:`),
       renderStep(`etcd-wizard certs requests ${name}`, cells, 3),

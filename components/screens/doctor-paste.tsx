@@ -89,7 +89,8 @@ export function DoctorPaste({ initial = '', onExplain, onBack }: DoctorPasteProp
           { indent: 1, role: 'dim' },
         ),
         BLANK,
-        lines.length > shown.length && line('   ', dim(t`… ${lines.length - shown.length} lines before`)),
+        lines.length > shown.length &&
+          line('   ', dim(t`… ${formatCount(lines.length - shown.length, 'line')} before`)),
         // Log lines are long; their beginning identifies them.
         shown.map((each) => line('   ', dim(take(cleanLine(each.slice(0, 400)), columns - 4)))),
         line(' ', accent(`❯ `), field.field(columns - 4)),

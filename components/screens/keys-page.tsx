@@ -93,7 +93,7 @@ function KeysList({
           ? line(' ', t`There are no keys in it.`)
           : rows.map((each, at) => renderRow(each, at === index, marked))
       }
-      tail={others > 0 && line(' ', dim(t`${others} more are not shown.`))}
+      tail={others > 0 && line(' ', dim(t`${others} more not shown.`))}
       about={t`What is marked comes back as it was in the snapshot; all other keys stay as they are. The plan says what would be overwritten. Nothing is changed before you have seen it.`}
     />
   );

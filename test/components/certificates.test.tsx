@@ -75,6 +75,7 @@ describe('the certificate table', () => {
     expect(warnings({})).toContain('✗ 1 expired, 1 due: r renews');
     expect(warnings({ rows: [row('pi1', 'server', 800)] })).toBe('');
     expect(warnings({ rows: [row('controller', 'CA', 20)] })).toContain('A CA expires soon');
+    expect(warnings({ rows: [row('controller', 'CA', -1)] })).toContain('A CA has expired');
     const rotation = 'The CA is being replaced: phase 1 of 3, since 2026-11-21.';
     expect(warnings({ rows: [row('pi1', 'server', 800)], rotation })).toContain(`${rotation} n goes on.`);
     const missing = { certificate: 'peer', state: 'missing' as const, names: [] };

@@ -179,7 +179,7 @@ export async function restoreKeysWithPrompts({ io, services, prompter }: MenuToo
       detail,
     }));
     prompter.list(choices);
-    if (others > 0) prompter.print(t`${others} more are not shown.`);
+    if (others > 0) prompter.print(t`${others} more not shown.`);
     const question = t`Which one comes back? Number, or how its name begins, < to go back`;
     const typed = await prompter.choose(question, choices, BACK, true);
     if (typed === BACK) {

@@ -110,7 +110,7 @@ function formatCopies(names: readonly string[], to: string, reference: string, f
     '',
     t`Copies in ${to}:`,
     ...formatTable(rows),
-    ...(names.length > rows.length ? [t`${names.length - rows.length} more are not shown; --json has them.`] : []),
+    ...(names.length > rows.length ? [t`${names.length - rows.length} more not shown; --json has them.`] : []),
     t`To restore one, name it:`,
     `  ${quoteAll(['etcd-wizard', 'snapshot', 'restore', reference, first, ...(from ? ['--from', from] : [])])}`,
   ];

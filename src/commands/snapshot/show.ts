@@ -101,7 +101,7 @@ function formatFolder({ prefix, entries }: Folder, isCompared: boolean): string[
   const others = entries.length - rows.length;
   return [
     ...formatTable([head, ...rows]),
-    ...(others > 0 ? [t`${others} more are not shown; name a longer beginning, or use --json.`] : []),
+    ...(others > 0 ? [t`${others} more not shown; name a longer beginning, or use --json.`] : []),
   ];
 }
 

@@ -220,7 +220,7 @@ export const detectUnwantedStop: Rule = inText(({ lines, told = [], manager }) =
     text: [
       ...(isSoon
         ? [
-            t`etcd was asked to stop ${Math.max(1, Math.round(uptime / 1000))} seconds after it had begun to serve, and did so in order.`,
+            t`etcd was asked to stop ${Math.max(1, Math.round(uptime / 1000))} s after it had begun to serve, and did so in order.`,
           ]
         : []),
       ...unique(complaints.map(quoteTold)).slice(0, 2),

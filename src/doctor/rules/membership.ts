@@ -1,6 +1,6 @@
 /** Cluster membership: IDs, lists, tokens and data directories. Pure. */
 
-import { formatList, pluralize } from '../../base/format.ts';
+import { formatCount, formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, formatMemberId, getQuorum, normalizeUrl } from '../../etcd/members.ts';
@@ -212,7 +212,7 @@ function checkNewMember(member: MemberEvidence, evidence: Evidence): Found {
       ? undefined
       : [
           'member-not-added',
-          t`--initial-cluster of ${name} lists ${wanted} members, but the cluster has ${list.length}.`,
+          t`--initial-cluster of ${name} lists ${formatCount(wanted, 'member')}, but the cluster has ${list.length}.`,
         ];
   // A member that never started has no client URLs in the list (etcdserver, isMemberBootstrapped).
   if (entry.clientUrls.length === 0) return undefined;
@@ -258,7 +258,7 @@ function checkSplit(member: MemberEvidence, { members }: Evidence): Found {
       (flag !== undefined || (isSame(other) && findListed(other.memberList ?? [], member) !== undefined)),
   );
   if (forgotten.length === 0) return undefined;
-  const why = flag ? t`: it was started with ${formatSetting(flag)}` : t`, which still list it as a member`;
+  const why = flag ? t`: it was started with ${formatSetting(flag)}` : t`, where it is still listed as a member`;
   return [
     'cluster-split',
     t`${name} leads a cluster of its own (${memberList.map((each) => each.name).join(', ')}) without ${formatNames(forgotten)}${why}.`,

@@ -225,7 +225,7 @@ test('a key and a folder of the same name are marked apart', async () => {
     'too many',
     Array.from({ length: 1002 }, (_, index) => `k${index}`),
   );
-  await tour.reach(' 2 more are not shown');
+  await tour.reach(' 2 more not shown');
   await tour.compare('pages-keys');
 });
 
