@@ -19,7 +19,7 @@ async function perform(work: () => string | undefined, signal = new AbortControl
 }
 
 it.each([
-  [{ state: 'done' }, () => undefined],
+  [{ state: 'done' }, (): undefined => undefined],
   [{ state: 'skipped', detail: 'needless' }, () => 'needless'],
   [
     { state: 'failed', detail: 'refused' },

@@ -74,7 +74,7 @@ it.each([
 });
 
 it('leaves typed numbers as they are if one is no choice', () => {
-  const choices = ['a', 'b'].map((value) => ({ value, label: value }));
+  const choices = ['a', 'b'].map((value) => ({ value, label: value, detail: '' }));
   expect(['2', '1 3', '1.0', ''].map((text) => parseNumbers(choices, text))).toEqual(['b', '1 3', '1.0', '']);
 });
 

@@ -141,7 +141,7 @@ it('shows both policies whole where only the order of their lines differs', () =
   const differences = [{ field: 'policy', has: 'a\nb', wanted: 'b\na' }];
   const lines = formatStep({
     step: listSteps()[0] as PrepareStep,
-    state: { state: 'different', differences, commands: [] },
+    state: { state: 'different', differences, commands: [], requests: [] },
   });
   expect(lines.filter((line) => /^ {4}[-+] /.test(line))).toEqual(['    - a', '    - b', '    + b', '    + a']);
 });
