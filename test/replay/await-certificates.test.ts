@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { basicConstraints, extendedKeyUsage, keyUsage } from '../../src/pki/extension-builder.ts';
 import { OID } from '../../src/pki/oids.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
@@ -10,6 +10,7 @@ import type { ActionOf } from '../../src/plan/types.ts';
 import { makeRequests } from '../../src/replay/apply/requests.ts';
 import { waitForCertificates } from '../../src/replay/await-certificates.ts';
 import { type ApplyContext, REPLAY } from '../../src/replay/options.ts';
+import { readSignedCertificates } from '../../src/replay/signed-certificates.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { caExtensions, DAY, makeCertificate, rootSpec, type TestCertificate } from '../pki/certificates.ts';
@@ -44,6 +45,25 @@ async function sign(): Promise<string> {
   const spki = Buffer.from(publicKey, 'base64');
   return (await makeCertificate({ name: 'root', issuer: ca, spki, extensions, ...dates })).pem;
 }
+
+it('a certificate is of no use once the key of its request is lost', async () => {
+  writeFileSync(join(state.requests.folder, 'root.crt'), await sign());
+  const isSigned = async () =>
+    (await readSignedCertificates(state, NOW)).requests['client/root']?.certificatePem !== undefined;
+  expect(await isSigned()).toBe(true);
+  const known = await state.read();
+  const requests = { 'client/root': { ...known.requests?.['client/root'], lost: true } };
+  vi.spyOn(state, 'read').mockResolvedValue({ ...known, requests } as never);
+  expect(await isSigned()).toBe(false);
+});
+
+it.each([true, false])('before the cluster has a CA, a certificate must be of the named one: %s', async (isSame) => {
+  writeFileSync(join(state.requests.folder, 'root.crt'), await sign());
+  vi.spyOn(state, 'read').mockResolvedValue({ ...(await state.read()), ca: {} });
+  const named = isSame ? ca : await makeCertificate({ name: 'Other Root', extensions: caExtensions(), ...dates });
+  const { certificates } = await readSignedCertificates(state, NOW, { anchors: { client: named.pem } });
+  expect(Object.keys(certificates)).toEqual(isSame ? ['client/root'] : []);
+});
 
 describe('waitForCertificates', () => {
   const outstanding = { missing: ['client/root'], total: 1 };

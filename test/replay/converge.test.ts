@@ -1,6 +1,7 @@
 /** The course of a run whose plans are given. Its one member is adopted and has no TLS; no host is connected. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
+import { createFacts } from '../../src/ca/types.ts';
 import { DialError } from '../../src/hosts/transport.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import type { Plan } from '../../src/plan/types.ts';
@@ -29,18 +30,26 @@ interface Given extends Partial<ConvergeOptions> {
   answers?: boolean[];
   /** Of its operation. */
   adds?: Partial<Operation>;
+  /** Of its profile. */
+  changes?: object;
+  /** Of its adopted member. */
+  settings?: Record<string, string>;
 }
 
 /** @param plans one for each time that the run plans; the last one stays */
-async function run(plans: Partial<Plan>[], { answers = [], adds, ...more }: Given = {}) {
+async function run(plans: Partial<Plan>[], { answers = [], adds, changes, settings = {}, ...more }: Given = {}) {
   const { servers } = await serveChanging([{}]);
-  await state.saveAdopted({ m1: { settings: {} } }, 1);
+  await state.saveAdopted({ m1: { settings } }, 1);
   const course: string[] = [];
   const note = (text: string) => async () => void course.push(text);
   const step = async (_: unknown, { id }: { id: string }) => void course.push(`do ${id}`);
   const left = [...plans];
   const options = {
-    profile: profileOf({ name: 'lab', hosts: [{ name: 'm1', address: '127.0.0.1', clientPort: servers[0]?.port }] }),
+    profile: profileOf({
+      name: 'lab',
+      hosts: [{ name: 'm1', address: '127.0.0.1', clientPort: servers[0]?.port }],
+      ...changes,
+    }),
     profileName: 'lab',
     state,
     takeOver: [],
@@ -61,7 +70,7 @@ async function run(plans: Partial<Plan>[], { answers = [], adds, ...more }: Give
       if (event.type === 'note') course.push(`note "${event.text}"`);
     },
     connect: async () => new Map(),
-    authority: async () => ({ close: note('close the CA') }),
+    authority: async () => ({ close: note('close the CA'), inspect: async () => createFacts('Root', 'now') }),
     record: async ({ waits, verified }: { waits?: true; verified?: true }) =>
       void course.push(`record${waits ? ' waiting' : ''}${verified ? ' verified' : ''}`),
     signal: new AbortController().signal,
@@ -218,5 +227,66 @@ describe('whatever comes of it, a run', () => {
     ['the plan after its first steps', [FIRST, plan([], { findings })]],
   ])('ends at a finding that stops %s', async (_, plans) => {
     expect(await run(plans)).toMatch(/code: preflight.*It is off\./s);
+  });
+});
+
+describe('a run that changes the cluster', () => {
+  afterEach(() => {
+    vi.restoreAllMocks();
+    state.revocation = undefined;
+  });
+
+  it.each<[string, Partial<Operation>, adopted: string, isAdvised: boolean]>([
+    ['no former endpoints', {}, '', false],
+    ['those of its operation', { formerUrls: ['http://10.0.0.9:2379'] }, '', true],
+    ['those of an adopted member', {}, 'http://10.0.0.9:2379', true],
+    ['none by its operation, whatever was adopted', { formerUrls: [] }, 'http://10.0.0.9:2379', false],
+  ])('advises clients by %s', async (_, adds, adopted, isAdvised) => {
+    const text = await run([A], {
+      adds: { allowed: { postpones: true }, ...adds },
+      settings: { 'advertise-client-urls': adopted },
+    });
+    const advice = /Clients need the new list of endpoints:"?\n.* http:\/\/127\.0\.0\.1:\d+"\n.*its conclusion/;
+    expect([text.includes('outcome: healthy'), advice.test(text)]).toEqual([true, isAdvised]);
+  });
+
+  it.each([
+    [false, ['earlier', 'new']],
+    [true, ['earlier']],
+  ])('records a new revocation only with a whole plan; unfinished: %s', async (unfinished, expected) => {
+    const revoked = [{ serial: 'earlier' }, { serial: 'new' }];
+    state.revocation = { certificates: revoked.slice(1) } as never;
+    const save = vi.spyOn(state, 'saveResolved').mockRejectedValue(new WizardError('state', 'It ends here.'));
+    await run([plan(['mend:a'], { unfinished, resolved: { revoked } } as never)]);
+    expect(save.mock.calls[0]?.[0].revoked?.map(({ serial }) => serial)).toEqual(expected);
+  });
+
+  it.each([
+    [false, '["","/ca/ca.pem"]'],
+    [true, undefined],
+  ])('records where its external CA is, unless it has an intermediate one: %s', async (intermediate, caPlace) => {
+    const mark = vi.spyOn(state, 'markBootstrapped');
+    const ca = { source: 'existing', existing: { certFile: '/ca/ca.pem', keyFile: '/ca/ca.key', intermediate } };
+    expect(await run([A], { changes: { ca } })).toContain('outcome: healthy');
+    expect(mark.mock.calls.map(([, options]) => options?.caPlace)).toEqual([caPlace]);
+  });
+
+  it('names the profile to its steps as a shell takes it', async () => {
+    const names: string[] = [];
+    const mend = async ({ profileArg }: { profileArg: string }) => void names.push(profileArg);
+    await run([A], { profileName: './my lab.yaml', adds: { steps: { mend } } });
+    expect(names).toEqual(["'./my lab.yaml'"]);
+  });
+
+  it('has its hosts recorded as healthy, and fails if it cannot', async () => {
+    const host = Object.assign(
+      answeringHost('m1', () => ({ stdout: formatEmptyReport() })),
+      { close: async () => undefined, dial: () => Promise.reject(new DialError('prohibited', 'No forwarding.')) },
+    );
+    const given = { connect: async () => new Map([['m1', host]]), lockOwner: 'me' };
+    expect(await run([A], given)).toContain('outcome: healthy');
+    expect(Object.keys((await state.lastHealthy.read())?.hosts ?? {})).toEqual(['m1']);
+    vi.spyOn(state.lastHealthy, 'save').mockRejectedValue(new WizardError('state', 'The disk is full.'));
+    for (const planned of [A, NONE]) expect(await run([planned], given)).toContain('The disk is full.');
   });
 });

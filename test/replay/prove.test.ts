@@ -1,7 +1,8 @@
 /** The end of a run, on members in memory. */
 import { join } from 'node:path';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
+import { Link } from '../../src/health/link.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
 import type { ConvergeOptions } from '../../src/replay/options.ts';
 import { verifyRun } from '../../src/replay/prove.ts';
@@ -68,4 +69,24 @@ it('the record of a healthy cluster keeps only those hosts of before that are of
   expect(await record([], 2)).toBe('1 pi1@1 pi2@1 pi3@1');
   expect(await record(['pi1'], 3, { off: ['pi2'] })).toBe('3 pi2@1 pi1@3');
   expect(await record(['pi1'], 4)).toBe('4 pi1@4');
+});
+
+it.each<[string, failure: string, times: number, expected: RegExp]>([
+  ['waits for an election', 'silent', 1, /lab is healthy/],
+  ['waits for a member that starts', 'refused', 1, /lab is healthy/],
+  ['does not wait for a member that is out of reach', 'timeout', 1, /code: proof/],
+  ['fails for an election without end', 'silent', 99, /code: quorum/],
+  ['reports a port that stays closed', 'refused', 99, /code: proof/],
+])('a verification %s', async (_, failure, times, expected) => {
+  onTestFinished(() => void vi.restoreAllMocks());
+  const { sample } = Link.prototype;
+  let failed = 0;
+  // Each failure takes longer than an election may.
+  vi.spyOn(performance, 'now').mockImplementation(() => failed * 11_000);
+  vi.spyOn(Link.prototype, 'sample').mockImplementation(async function (this: Link) {
+    if (this.endpoint.name !== 'pi2' || failed === times) return sample.call(this);
+    failed += 1;
+    return { endpoint: this.endpoint, at: Date.now(), chain: [], failedAt: 'tcp', failure, error: 'it fails' } as never;
+  });
+  expect(await verify()).toMatch(expected);
 });

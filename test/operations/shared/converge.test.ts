@@ -2,9 +2,10 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import { forgetKnown } from '../../../src/base/secrets/known.ts';
+import { VaultClient } from '../../../src/ca/vault/client.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { convergeOverSsh, loadSecretFiles } from '../../../src/operations/shared/converge.ts';
 import type { RunContext } from '../../../src/plan/interaction.ts';
@@ -155,3 +156,34 @@ describe('the options of a run', () => {
     expect((await settle('', {}, { interactive, flags: { json } })).waitsForCertificates).toBe(expected);
   });
 });
+
+it.each([
+  ['is not saved yet', 'pi2', 1, "lab --new-host 'pi2=127.0.0.1 pi2.invalid'"],
+  ['is saved already', 'pi2', 2, 'lab'],
+  ['is none', undefined, 1, 'lab'],
+])(
+  'a command that prepares Vault names the host that joins only if needed: it %s',
+  async (_, joining, saved, words) => {
+    const vault = `{ address: "https://127.0.0.1:${cluster.hosts.other.port}", auth: token, roles: { server: s, peer: p, client: c } }`;
+    await cluster.configure(`ca: { source: vault, vault: ${vault} }`, { pi2: 'dnsNames: [pi2.invalid]' });
+    for (const host of Object.values(cluster.hosts)) host.refusesLogins = true;
+    const loaded = await openProfile(io, join(cluster.path, 'lab.yaml'));
+    const profile = { ...loaded, file: { ...loaded.file, hosts: loaded.file.hosts.slice(0, saved) } };
+    // Vault is not asked: its client is only opened and closed.
+    const named: string[] = [];
+    const close = vi.spyOn(VaultClient.prototype, 'close').mockImplementation(async function (this: VaultClient) {
+      named.push(this.profileArg);
+    });
+    onTestFinished(() => close.mockRestore());
+    const settle = async ({ authority }: ConvergeOptions) => {
+      await (await authority(new Map())).close();
+      throw new WizardError('quorum', 'It ends here.');
+    };
+    const whole = { profile, profileName: 'lab', operation: { allowed: { joining }, settle } };
+    const run = { interaction: {}, emit() {}, signal: new AbortController().signal };
+    await expect(convergeOverSsh(io, whole, { acceptNewHostKeys: true }, run as never)).rejects.toThrow(
+      'It ends here.',
+    );
+    expect(named).toEqual([words]);
+  },
+);

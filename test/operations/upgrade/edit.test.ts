@@ -43,6 +43,16 @@ describe('withRelease', () => {
     });
   });
 
+  it('takes the version of a single archive', () => {
+    expect(withRelease(file([], '3.4.9'), { archives: [url('3.5.33', 'arm64')] }).etcd?.version).toBe('3.5.33');
+  });
+
+  it('names the archive that has no version', () => {
+    const why = 'The profile’s archive is called /srv/etcd.tgz, which has no version in it.';
+    const before = file([{ arch: 'amd64', path: '/srv/etcd.tgz' }]);
+    expect(() => withRelease(before, { to: '3.5.33', archives: [] })).toThrow(expect.objectContaining({ why }));
+  });
+
   it.each<[string, ProfileFile['etcd']]>([
     ['a package', { install: 'package', token: 't' }],
     ['nothing about the source', { token: 't' }],
@@ -62,7 +72,12 @@ describe('withRelease', () => {
     ['no version', undefined, [], /is not known/],
     ['a version that is none', 'latest', [], /"latest" is no release/],
     ['a source without a version', '3.5.33', [], /is not known/],
-    ['an archive of unknown processors', undefined, ['./etcd.tar.gz'], /for which processors/],
+    [
+      'an archive of unknown processors',
+      undefined,
+      ['./etcd.tar.gz'],
+      /^\.\/etcd\.tar\.gz does not say for which processors/,
+    ],
   ])('refuses %s', (_, to, archives, words) => {
     const before = file([{ arch: 'amd64', url: 'https://example.net/etcd.tar.gz' }]);
     expect(() => withRelease(before, { to, archives })).toThrow(words);

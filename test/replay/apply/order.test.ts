@@ -152,3 +152,42 @@ describe('the course of steps', () => {
     expect(await trace(['mend:a', 'mend:b'], 'running')).toBe('(1) +mend:a +mend:b -mend:a -mend:b');
   });
 });
+
+it.each([
+  ['one by one if running members have a quorum after all', 1, true, 'mend m1, start m1, mend m2'],
+  ['together if they have none', 0, true, 'mend m1, mend m2'],
+  ['together if none was running', 1, false, 'mend m1, mend m2'],
+])('a plan that saw no quorum restarts %s', async (_, leader, wasRunning, expected) => {
+  const { servers } = await serveChanging([{ leader }, { leader }, { leader }]);
+  const hosts = servers.map(({ port }, at) => ({
+    name: `m${at + 1}`,
+    address: '127.0.0.1',
+    clientPort: port,
+    peerPort: 2380 + at,
+  }));
+  const course: string[] = [];
+  const note = async (text: string) => {
+    course.push(text);
+    if (text === 'mend m2') throw new WizardError('interrupted', 'It ends here.');
+  };
+  const actions = ['m1', 'm2'].flatMap((host) =>
+    ['mend', 'restart'].map((kind) => ({ id: `${kind}:${host}`, kind, host, wasRunning, commands: [] })),
+  );
+  const context = {
+    profile: profileOf({ hosts }),
+    plan: { state: 'stopped', actions },
+    operation: { allowed: {}, steps: { mend: (_: unknown, { host }: { host: string }) => note(`mend ${host}`) } },
+    takeOver: [],
+    transports: new Map(hosts.map(({ name }) => [name, answeringHost(name, () => ({}))])),
+    service: { start: ({ host }: { host: string }) => note(`start ${host}`) },
+    state: { read: async () => ({}), saveUnreadTrust: async () => undefined, journal: async () => undefined },
+    credentials: async () => ({ caPem: '', certPem: '', keyPem: '' }),
+    plain: true,
+    touched: new Set(),
+    emit() {},
+    signal: new AbortController().signal,
+    now: () => 0,
+  } as unknown as ApplyContext;
+  await expect(applyPlan(context)).rejects.toThrow('It ends here.');
+  expect(course.join(', ')).toBe(expected);
+});

@@ -1,7 +1,7 @@
 /** Where a snapshot is tried out, and what the answers of those machines mean. */
 import { expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
-import { PROBE_TOOLS } from '../../../src/hosts/scripts/snapshot-check.ts';
+import { CHECK_HOST_SNAPSHOT, CHECK_SNAPSHOT, PROBE_TOOLS } from '../../../src/hosts/scripts/snapshot-check.ts';
 import { checkSnapshot, parseHash } from '../../../src/replay/snapshot/check.ts';
 import { answeringHost } from '../../hosts/answering-host.ts';
 import { formatOutcome, settle } from '../outcome.ts';
@@ -75,4 +75,16 @@ it.each([
   ['version 3.5.9', []],
 ])('reads %s', (line, hashes) => {
   expect(parseHash(line)).toEqual(hashes);
+});
+
+it.each([
+  ['of the host is read there', { hostPath: '/a.db' }, CHECK_HOST_SNAPSHOT],
+  ['of this machine is sent', { path: '/a.db' }, CHECK_SNAPSHOT],
+])('a file %s', async (_, source, expected) => {
+  const scripts: string[] = [];
+  const transport = answeringHost('pi1', (script) => (scripts.push(script) === 1 ? TOOLS : RESTORED));
+  const { signal } = new AbortController();
+  const options = { source, bytes: 1, version: '3.5.16', revision: 9, hashes: [], signal, onProgress() {} };
+  await checkSnapshot([{ transport, folders: ['/srv'], privileged: true }], options);
+  expect(scripts).toEqual([PROBE_TOOLS, expected]);
 });
