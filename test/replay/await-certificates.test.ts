@@ -65,6 +65,25 @@ it.each([true, false])('before the cluster has a CA, a certificate must be of th
   expect(Object.keys(certificates)).toEqual(isSame ? ['client/root'] : []);
 });
 
+it('a wait counts the certificates that are here', async () => {
+  writeFileSync(join(state.requests.folder, 'root.crt'), await sign());
+  const controller = new AbortController();
+  const reasons: string[] = [];
+  const emit = (event: RunEvent) => void (event.type === 'waiting' && reasons.push(event.reason) && controller.abort());
+  const options = {
+    profileName: 'lab',
+    operation: REPLAY,
+    state,
+    emit,
+    signal: controller.signal,
+    now: () => NOW,
+    waitsForCertificates: true,
+  };
+  const waiting = waitForCertificates(options as never, { missing: ['client/root', 'pi1/peer'], total: 2 });
+  await expect(waiting).rejects.toMatchObject({ code: 'interrupted' });
+  expect(reasons).toEqual(['1 of 2 certificates is here; waiting for pi1/peer']);
+});
+
 describe('waitForCertificates', () => {
   const outstanding = { missing: ['client/root'], total: 1 };
   const wait = (

@@ -117,3 +117,17 @@ it('says what is wrong with a change, and how to go on', () => {
       etcd-wizard member remove homelab pi1"
   `);
 });
+
+it.each<[string, Change, string | undefined]>([
+  ['a new host gets the login of the last one', { verb: 'add', name: 'pi4', address: '10.0.11.4' }, 'third'],
+  ['so does another machine for one without', { verb: 'replace', name: 'pi1', address: '10.0.11.4' }, 'third'],
+  ['a member that comes back on its host gets none', { verb: 'replace', name: 'pi1' }, undefined],
+])('%s', (_, change, user) => {
+  const hosts = [
+    { name: 'pi1', address: '10.0.11.1' },
+    { name: 'pi2', address: '10.0.11.2', ssh: { user: 'second' } },
+    { name: 'pi3', address: '10.0.11.3', ssh: { user: 'third' } },
+  ];
+  const changed = editHosts(hosts, change, 'homelab').find(({ name }) => name === change.name);
+  expect([changed?.name, changed?.ssh?.user]).toEqual([change.name, user]);
+});

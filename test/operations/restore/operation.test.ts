@@ -58,3 +58,12 @@ it.each([
     why,
   });
 });
+
+it('names its own command for a take-over', () => {
+  expect(createRestore(RESTORE).allowed.takeOverCommand).toBe(RESTORE.command);
+});
+
+it('fails in the end if its decisions cannot be recorded', async () => {
+  const state = { saveResolved: () => Promise.reject(new Error('ENOSPC')), saveMemberIds: async () => undefined };
+  await expect(createRestore(RESTORE).conclude?.({ state } as never, {} as never)).rejects.toThrow('ENOSPC');
+});

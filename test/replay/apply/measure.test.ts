@@ -23,7 +23,14 @@ async function notesOf(milliseconds: Record<string, number>, extraArgs: Record<s
   );
   const context = {
     profile: profileOf({ etcd: { extraArgs } }),
-    plan: { cluster: 'homelab', state: 'new', findings: [], actions, resolved: { token: 't', versions: {} } },
+    // Other steps are not waited for.
+    plan: {
+      cluster: 'homelab',
+      state: 'new',
+      findings: [],
+      actions: [...actions, { kind: 'mend' } as never],
+      resolved: { token: 't', versions: {} },
+    },
     transports,
     emit: (event) => void events.push(event),
     signal: new AbortController().signal,
