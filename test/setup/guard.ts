@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeEach, expect } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, vi } from 'vitest';
 import { forgetKnown } from '../../src/base/secrets/known.ts';
 import { REPORT, TEST } from './loopback-only.mjs';
 
@@ -28,3 +28,12 @@ afterEach(failOnRefusal);
 afterAll(failOnRefusal);
 // Quick tests share their modules: a password of one file is an ordinary word in the next.
 afterAll(forgetKnown);
+
+// Vitest restores every spy again with each restoreAllMocks, also one that was set on a fake timer. Screens of later files would wait for ever.
+const getClocks = () => [setTimeout, setInterval, setImmediate, Date, performance];
+const clocks = getClocks();
+afterAll(() => {
+  vi.restoreAllMocks();
+  if (getClocks().some((clock, index) => clock !== clocks[index]))
+    throw new Error('This file leaves a fake clock behind.');
+});

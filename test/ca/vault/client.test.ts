@@ -192,7 +192,6 @@ it('a CA that is too new is waited for, until the user interrupts', async () => 
   const tooNew: Answer = (response) =>
     response.writeHead(400).end(JSON.stringify({ errors: ["notBefore before signer's notBefore"] }));
   const { get, requests } = await connect([tooNew], { signal: stop.signal });
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const real = setTimeout;
   const spy = vi.spyOn(globalThis, 'setTimeout').mockImplementation(((run: () => void, ms: number) => {
     if (ms < 10_000) setImmediate(() => stop.abort());
