@@ -142,7 +142,7 @@ function getUsualFiles({ kind, name = '' }: Manager): ReturnType<typeof readClie
 /** The client's files by their names alone, for commands. */
 function readClient(lines: readonly LogLine[], manager?: Manager): { client?: ClientEvidence } {
   // OpenShift and other distributions also have static pods, but not kubeadm's files.
-  const isUsual = manager !== undefined && listSurroundings({ door: 'lines', lines }).length === 0;
+  const isUsual = manager !== undefined && listSurroundings({ door: 'lines', lines: [...lines] }).length === 0;
   const files = readClientFiles(lines) ?? (isUsual ? getUsualFiles(manager) : undefined);
   if (files === undefined) return {};
   const toFile = (path: string): FileEvidence => ({ path, exists: true, certificates: [] });

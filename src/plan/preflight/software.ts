@@ -74,7 +74,7 @@ const WHERE: Readonly<Record<string, string>> = {
 function reportNoPackage({ name, facts }: HostView): PreflightFinding {
   const { manager, none } = facts.package;
   const { refresh } = getEtcdPackages(manager) ?? {};
-  const system = facts.os.name || facts.os.id;
+  const system = facts.os.name || facts.os.id || 'Linux';
   const what = t`There is no package of etcd for ${name}, which runs ${system}.`;
   const archive = t`Have etcd from a release archive (in the profile etcd.install: archive, and etcd.archives).`;
   if (refresh === undefined) {

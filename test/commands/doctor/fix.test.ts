@@ -44,7 +44,7 @@ it('goes on with the log lines since the fix, by the clock of each host', async 
   Object.assign(pi3?.clock ?? {}, { skewMs: -2 * HOUR });
   const [line] = explainText('remote error: tls: bad certificate', { now: 0 }).evidence.lines;
   const logged = (host: string | undefined, hours?: number) =>
-    ({ ...line, host, text: `${host} ${hours}`, at: hours && Date.now() + hours * HOUR }) as Evidence['lines'][number];
+    ({ ...line, host, raw: `${host} ${hours}`, at: hours && Date.now() + hours * HOUR }) as Evidence['lines'][number];
   const lines = [-1, 1].flatMap((hours) => ['pi1', 'pi2', 'pi3', undefined].map((host) => logged(host, hours)));
   const first = diagnoseEvidence(evidence);
   const choices: string[] = [];
@@ -57,7 +57,7 @@ it('goes on with the log lines since the fix, by the clock of each host', async 
     { onRun: ({ run }) => void choices.push(run), onFailure: () => undefined },
   );
   expect(choices[0]).toBe('replay');
-  expect(now.evidence.lines.map(({ text }) => text)).toEqual([
+  expect(now.evidence.lines.map(({ raw }) => raw)).toEqual([
     'pi3 -1',
     'pi1 1',
     'pi3 1',
