@@ -91,6 +91,7 @@ describe('a prompt', () => {
     await shows('sudo timedatectl set-ntp true');
     expect(text()).not.toContain('y do it');
     await press('y', KEY.enter);
+    await shows('back to the plan');
     expect(answer).not.toHaveBeenCalled();
   });
 

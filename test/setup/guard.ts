@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeEach, expect, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, vi } from 'vitest';
 import { forgetKnown } from '../../src/base/secrets/known.ts';
 import { REPORT, TEST } from './loopback-only.mjs';
 
@@ -32,7 +32,8 @@ afterAll(forgetKnown);
 // Vitest restores every spy again with each restoreAllMocks, also one that was set on a fake timer. Screens of later files would wait for ever.
 const getClocks = () => [setTimeout, setInterval, setImmediate, Date, performance];
 const clocks = getClocks();
-afterAll(() => {
+// As a clean-up of beforeAll it runs after those of the file.
+beforeAll(() => () => {
   vi.restoreAllMocks();
   if (getClocks().some((clock, index) => clock !== clocks[index]))
     throw new Error('This file leaves a fake clock behind.');
