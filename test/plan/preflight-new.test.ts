@@ -291,6 +291,12 @@ const OF_A_NEW_CLUSTER: Case[] = [
   ],
   ['one member', 'note one-member', undefined, { hosts: [{ name: 'pi1', address: '10.0.11.1' }] }],
   ['a missing CA that the profile names', 'stop ca-missing', undefined, { ca: { fingerprint: 'SHA256:AA:BB' } }],
+  [
+    'a missing CA for clients and peers',
+    'stop ca-missing',
+    undefined,
+    { ca: { fingerprint: 'SHA256:AA:BB', peers: 'same' } },
+  ],
 ];
 
 function readyFactsId(): string {

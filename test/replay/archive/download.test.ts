@@ -65,6 +65,21 @@ describe('a download', () => {
     await expect(failing).rejects.toMatchObject({ code: 'install', why: 'Nothing came for 60 s.' });
   });
 
+  it('may take longer than a minute while bytes keep coming', async () => {
+    vi.useFakeTimers();
+    fake.mockImplementation(async (_url, options) => {
+      async function* trickle() {
+        for (const letter of 'sums') {
+          vi.advanceTimersByTime(40_000);
+          options?.signal?.throwIfAborted();
+          yield Buffer.from(letter);
+        }
+      }
+      return { ok: true, headers: new Headers(), body: trickle(), url: URL } as unknown as Response;
+    });
+    expect(String(await download(URL, { signal }))).toBe('sums');
+  });
+
   it('can be interrupted', async () => {
     hang();
     const controller = new AbortController();
