@@ -155,6 +155,8 @@ export const getLineValues = (line: LogLine): Record<string, string> => ({
   remotePort: findDialledPort(line),
 });
 
-/** As logged, else etcd's usual one. */
-const findDialledPort = ({ target = '', side, port }: LogLine): string =>
-  (side === 'acceptor' ? undefined : /:(\d+)(?:\/|$)/.exec(target)?.[1]) ?? (port === 'client' ? '2379' : '2380');
+/** As logged, also in words ("connect to 10.0.0.5 port 2379"); else etcd's usual one. */
+function findDialledPort({ target = '', raw, side, port }: LogLine): string {
+  const logged = /:(\d+)(?:\/|$)/.exec(target) ?? /\bport[ =](\d+)/.exec(raw);
+  return (side === 'acceptor' ? undefined : logged?.[1]) ?? (port === 'client' ? '2379' : '2380');
+}
