@@ -101,3 +101,15 @@ it('exits with 1 if the host does not reach a member with its files, and names t
     /\nChecked from 127\.0\.0\.1: 1 of 2 endpoints answer with these files\.\n {2}pi2: \S.*--- exit 1\n$/s,
   );
 });
+
+it('replaces a certificate file that holds the key, as 0.1.0 wrote it', async () => {
+  await cluster.configure(consumer('k3s'));
+  const install = () => cluster.show(`handoff k3s ./lab.yaml ${FLAGS} --yes`);
+  await install();
+  const { certPem, keyPem } = (await cluster.state.clients.read('root')) ?? {};
+  const path = '/etc/rancher/k3s/etcd/client.pem';
+  Object.assign(other.files.get(path) ?? {}, { text: `${keyPem}${certPem}` });
+  expect(other.files.get(path)?.text).toContain('PRIVATE KEY');
+  await install();
+  expect(other.files.get(path)?.text).toBe(certPem);
+});
