@@ -37,21 +37,21 @@ const DIAL_SCRIPT = `LC_ALL=C; export LC_ALL
 limit=$1
 verdict() {
   case $1 in
-    *refused*) echo "$2 refused" ;;
-    *nreachable*|*"No route"*) echo "$2 unreachable" ;;
-    *"not known"*|*"esolution"*|*"bad address"*) echo "$2 unresolved" ;;
-    *) echo "$2 $3" ;;
+    *refused*) printf '%s\\n' "$2 refused" ;;
+    *nreachable*|*"No route"*) printf '%s\\n' "$2 unreachable" ;;
+    *"not known"*|*"esolution"*|*"bad address"*) printf '%s\\n' "$2 unresolved" ;;
+    *) printf '%s\\n' "$2 $3" ;;
   esac
 }
 dial() {
   if command -v bash >/dev/null 2>&1 && command -v timeout >/dev/null 2>&1; then
     said=$(timeout "$limit" bash -c 'exec 3<>"/dev/tcp/$1/$2"' bash "$2" "$3" 2>&1); code=$?
-    if [ $code = 0 ]; then echo "$1 open"; elif [ $code = 124 ] || [ $code = 143 ]; then echo "$1 timeout"; else verdict "$said" "$1" unchecked; fi
+    if [ $code = 0 ]; then printf '%s\\n' "$1 open"; elif [ $code = 124 ] || [ $code = 143 ]; then printf '%s\\n' "$1 timeout"; else verdict "$said" "$1" unchecked; fi
   elif command -v nc >/dev/null 2>&1; then
     said=$(nc -z -v -w "$limit" "$2" "$3" </dev/null 2>&1); code=$?
-    if [ $code = 0 ]; then echo "$1 open"; else case $said in *ption*|*sage*) echo "$1 unchecked" ;; *) verdict "$said" "$1" timeout ;; esac; fi
+    if [ $code = 0 ]; then printf '%s\\n' "$1 open"; else case $said in *ption*|*sage*) printf '%s\\n' "$1 unchecked" ;; *) verdict "$said" "$1" timeout ;; esac; fi
   else
-    echo "$1 unchecked"
+    printf '%s\\n' "$1 unchecked"
   fi
 }
 while read -r index address port; do dial "$index" "$address" "$port" & done

@@ -14,7 +14,7 @@ import type { ConvergeOptions } from './options.ts';
 const SCRIPT = `${STARTS_AT_BOOT}
 for name in "$@"; do
   case $name in *.timer) unit=$name ;; *) unit=$name.service ;; esac
-  starts_at_boot "$unit" || echo "$name"
+  starts_at_boot "$unit" || printf '%s\\n' "$name"
 done`;
 
 /** Members that run as they were built may have a service of another name. @throws WizardError `proof` */

@@ -12,7 +12,7 @@ umask 077
 LC_ALL=C; export LC_ALL
 folder=$1
 while [ ! -d "$folder" ]; do folder=\${folder%/*}; folder=\${folder:-/}; done
-fail() { echo "$1" >&2; exit 1; }
+fail() { printf '%s\\n' "$1" >&2; exit 1; }
 ${ENTER}enter "$folder"
 # PIPE: the connection is lost.
 trap 'exit 143' HUP INT TERM PIPE
@@ -24,7 +24,7 @@ exec 3>"./.etcd-wizard.fsync.$$" || exit 1
 set +C
 rm -f -- "./.etcd-wizard.fsync.$$"
 file=/proc/self/fd/3
-dd if=/dev/zero of=$file bs=2300 count=40 conv=fsync 2>/dev/null || { echo "$folder has no space for 92 kB" >&2; exit 1; }
+dd if=/dev/zero of=$file bs=2300 count=40 conv=fsync 2>/dev/null || { printf '%s\\n' "$folder has no space for 92 kB" >&2; exit 1; }
 flush=fdatasync
 dd if=/dev/zero of=$file bs=2300 count=1 conv=notrunc,fdatasync 2>/dev/null || flush=fsync
 # Hundredths of a second since boot.
@@ -34,7 +34,7 @@ now
 end=$((up + 200))
 sample=0
 # Only the first output is read here, to see whether dd reports times: a shell starts another process to read one.
-said=$(write 0 notrunc,$flush 2>&1) || { echo "$said" >&2; exit 1; }
+said=$(write 0 notrunc,$flush 2>&1) || { printf '%s\\n' "$said" >&2; exit 1; }
 case $said in *copied,*) said=\${said##*records out}; printf '%s\\n' "\${said#?}"; sample=1 ;; esac
 while [ $sample -gt 0 ] && [ $sample -lt 40 ] && [ $up -lt $end ]; do
   write $sample notrunc,$flush || exit 1
@@ -51,7 +51,7 @@ many() {
     count=$((count + 1))
     now
   done
-  echo "$1 $((up - begin)) $count"
+  printf '%s\\n' "$1 $((up - begin)) $count"
 }
 many notrunc,$flush
 many notrunc

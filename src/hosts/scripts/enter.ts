@@ -31,7 +31,7 @@ walk() {
     here=\${PWD%/}/$part
     if [ -h "./$part" ]; then
       link=$(ls -ldn -- "./$part")
-      case "$(printf '%s\\n' "$link" | { IFS=' ' read -r modes count owned more; echo "$owned"; })" in
+      case "$(printf '%s\\n' "$link" | { IFS=' ' read -r modes count owned more; printf '%s\\n' "$owned"; })" in
         0 | "$(id -u)") ;;
         *) fail "$here is a link that another account made; it is not followed" ;;
       esac

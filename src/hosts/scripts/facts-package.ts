@@ -46,7 +46,7 @@ export const PACKAGE_OF_ETCD = `
       [ -z "$wanted" ] || {
         {
           \${within:+timeout 20} "$dnf" -C repoquery --latest-limit=1 --queryformat '@%{name} %{evr}\\n' etcd 2>&1
-          echo "@end $?"
+          printf '%s\\n' "@end $?"
         } | prefixed dnfavailable &
       }
       ;;

@@ -31,7 +31,7 @@ ticks=0
 started $$
 me=.etcd-wizard.$$.$ticks
 
-step() { echo "@ $1" >&2; }
+step() { printf '%s\\n' "@ $1" >&2; }
 staged=
 cleanup() {
   set -f; IFS=$NL
@@ -39,7 +39,7 @@ cleanup() {
   staged=
 }
 fail() {
-  echo "@! $1" >&2
+  printf '%s\\n' "@! $1" >&2
   cleanup
   exit 70
 }
@@ -79,7 +79,7 @@ flush() {
   said=$(sync -- "$@" 2>&1) && return
   case $said in
     *nvalid* | *nrecognized* | *sage:* | *ignoring*) sync ;;
-    *) echo "$said" >&2; full "$PWD" "the files cannot be written to the disk" ;;
+    *) printf '%s\\n' "$said" >&2; full "$PWD" "the files cannot be written to the disk" ;;
   esac
 }
 # plain NAME: fails unless a rename can replace NAME: it must be missing, a file or a link.

@@ -16,7 +16,7 @@ seconds() {
   hour=\${3%%:*} minute=\${3#*:}
   minute=\${minute%%:*}
   days=$((365 * year + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + $2 - 719469))
-  echo $(((days * 24 + \${hour#0}) * 60 * 60 + \${minute#0} * 60))
+  printf '%s\\n' $(((days * 24 + \${hour#0}) * 60 * 60 + \${minute#0} * 60))
 }`;
 
 /**
@@ -44,7 +44,7 @@ trap 'exit 1' HUP INT TERM
 # report STATE TEXT: for etcd-wizard and for the journal.
 report() {
   printf '%s %s %s\\n' "$1" "$(date +%s)" "$2" >"$here/last.new" && mv -f "$here/last.new" "$here/last"
-  echo "$2" >&2
+  printf '%s\\n' "$2" >&2
   [ -n "\${INVOCATION_ID-}" ] || logger -t etcd-wizard-renewal -- "$2" 2>/dev/null
 }
 fail() { report failed "$1"; exit 1; }
@@ -94,7 +94,7 @@ is_due() {
 # sign: a new key and its certificate in $work, verified as etcd will do it.
 sign() {
   new=$work/$name
-  sans=$(printf '%s,%s' "$(echo "$dns" | sed 's/[^,]\\{1,\\}/DNS:&/g')" "$(echo "$ips" | sed 's/[^,]\\{1,\\}/IP:&/g')" | sed 's/^,//; s/,$//')
+  sans=$(printf '%s,%s' "$(printf '%s\\n' "$dns" | sed 's/[^,]\\{1,\\}/DNS:&/g')" "$(printf '%s\\n' "$ips" | sed 's/[^,]\\{1,\\}/IP:&/g')" | sed 's/^,//; s/,$//')
   {
     printf '[req]\\nprompt=no\\ndistinguished_name=dn\\n'
     [ -z "$sans" ] || printf 'req_extensions=ext\\n[ext]\\nsubjectAltName=%s\\n' "$sans"
@@ -121,11 +121,11 @@ sign() {
       >"$work/errors" 2>&1 ||
       fail "etcd would refuse the new certificate $name: $(grep -i error "$work/errors" | head -n 1)"
   done
-  for each in $(echo "$dns" | tr , ' '); do
+  for each in $(printf '%s\\n' "$dns" | tr , ' '); do
     case $each in \\**) continue ;; esac
     openssl x509 -in "$new.pem" -noout -checkhost "$each" | grep -q 'does match' || fail "$each is not in the new certificate $name."
   done
-  for each in $(echo "$ips" | tr , ' '); do
+  for each in $(printf '%s\\n' "$ips" | tr , ' '); do
     openssl x509 -in "$new.pem" -noout -checkip "$each" | grep -q 'does match' || fail "$each is not in the new certificate $name."
   done
 }

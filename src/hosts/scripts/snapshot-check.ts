@@ -11,11 +11,11 @@ export const PROBE_TOOLS = `LC_ALL=C; export LC_ALL
 ${FIND_TOOLS}
 needed=$1 data=$2; shift 2
 cd /
-find_tools "$data" || { echo "missing $missing"; exit 71; }
+find_tools "$data" || { printf '%s\\n' "missing $missing"; exit 71; }
 plain "$etcd" --version 2>/dev/null | sed -n 's/^etcd Version: /version /p'
 for folder in "$@"; do
   there=$(free "$folder")
-  if [ -d "$folder" ] && [ -w "$folder" ] && [ "\${there:-0}" -gt "$needed" ]; then echo "folder $folder"; break; fi
+  if [ -d "$folder" ] && [ -w "$folder" ] && [ "\${there:-0}" -gt "$needed" ]; then printf '%s\\n' "folder $folder"; break; fi
 done`;
 
 /**
@@ -32,7 +32,7 @@ clean() {
   cd -P .. && rm -rf -- "./$work"
 }
 fail() {
-  echo "@! $1"
+  printf '%s\\n' "@! $1"
   [ ! -s log ] || tail -n 5 log >&2
   # On a full disk nothing could be logged.
   there=$(free .); [ "\${there:-0}" -ge 1024 ] || echo 'No space left on device' >&2
@@ -65,12 +65,12 @@ until ask endpoint status >/dev/null; do
   sleep 1
 done
 for revision in "$@"; do
-  said=$(ask endpoint hashkv --rev "$revision" -w json) && echo "hash $revision $said"
+  said=$(ask endpoint hashkv --rev "$revision" -w json) && printf '%s\\n' "hash $revision $said"
 done
 exit 0`;
 
 /** The same for a snapshot on the host: its path comes first. */
-export const CHECK_HOST_SNAPSHOT = `[ -r "$1" ] || { echo "@! $1 is not there"; exit 70; }
+export const CHECK_HOST_SNAPSHOT = `[ -r "$1" ] || { printf '%s\\n' "@! $1 is not there"; exit 70; }
 exec <"$1"
 shift
 ${CHECK_SNAPSHOT}`;

@@ -12,7 +12,7 @@ ${FIND_TOOLS}
 work=$1 token=$2 sum=$3 size=$4 data=$5
 shift 5
 away() { cd -P .. && rm -rf -- "./\${work##*/}"; }
-fail() { echo "@! $1" >&2; [ -z "$made" ] || away; exit 70; }
+fail() { printf '%s\\n' "@! $1" >&2; [ -z "$made" ] || away; exit 70; }
 made=
 ${ENTER}mkdir -p -- "\${work%/*}" && enter "\${work%/*}" && rm -rf -- "./\${work##*/}" && fresh "\${work##*/}" || exit 70
 made=yes
@@ -30,12 +30,12 @@ give box
 mv -- box/data . && rm -rf box
 [ -d data/member/wal ] || fail 'etcd made no data from it'
 sync
-echo "$token" >ready && sync`;
+printf '%s\\n' "$token" >ready && sync`;
 
 /** $1 the folder of the new data, $2 the data directory, $3 the folder of the log if it lies apart. Both may exist, but empty. */
 export const PLACE_DATA = `set -u
 work=$1 data=$2 log=$3
-fail() { echo "@! $1" >&2; exit 70; }
+fail() { printf '%s\\n' "@! $1" >&2; exit 70; }
 ${ENTER}[ -d "$work" ] && enter "$work" && [ -O . ] && [ -e ready ] || fail 'the new data is not there'
 # Of this folder from here on, also if its name leads elsewhere.
 exec 4<.

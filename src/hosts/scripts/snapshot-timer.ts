@@ -48,7 +48,7 @@ report() {
     printf '%s %s %s\\n' "$1" "$(date +%s)" "$2"
     [ -z "$file" ] || printf 'saved %s %s %s\\n' "$saved" "$bytes" "$file"
   } >"$here/last.new" && chmod 644 "$here/last.new" && mv -f "$here/last.new" "$here/last"
-  echo "$2" >&2
+  printf '%s\\n' "$2" >&2
   [ -n "\${INVOCATION_ID-}" ] || logger -t ${SNAPSHOTS.unit} -- "$2" 2>/dev/null
 }
 fail() { if [ "$how" = first ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
@@ -112,7 +112,7 @@ idle='nice -n 19'
 within() { (cd box && plain $idle "$@") 2>errors; }
 ask() { within "$etcdctl" --endpoints "$endpoint" --cacert "$ca" --cert "$cert" --key "$key" "$@"; }
 said=$(ask --command-timeout 60s endpoint status -w json) || fail "The member at $endpoint does not answer: $(why)"
-size=$(echo "$said" | sed -n 's/.*"dbSize":\\([0-9]*\\).*/\\1/p')
+size=$(printf '%s\\n' "$said" | sed -n 's/.*"dbSize":\\([0-9]*\\).*/\\1/p')
 # A read with a majority: afterwards this member has every change that was acknowledged before.
 ask --command-timeout 60s get etcd-wizard --keys-only >/dev/null || fail "The cluster does not answer: $(why)"
 # In MiB. The rest is for the log of etcd, which may have the same disk.
@@ -136,7 +136,7 @@ sum=$(head -c $((size - 32)) "$work/db" | sha256sum)
 [ $((size % 512)) -eq 32 ] && [ "\${sum%% *}" = "$(tail -c 32 "$work/db" | od -An -v -tx1 | tr -d ' \\n')" ] ||
   fail 'The data did not arrive whole'
 [ -z "$unread" ] || fail "etcd cannot read what was saved: $unread"
-revision=$(echo "$said" | sed -n 's/.*"revision":\\([0-9]*\\).*/\\1/p')
+revision=$(printf '%s\\n' "$said" | sed -n 's/.*"revision":\\([0-9]*\\).*/\\1/p')
 sum=$(sha256sum <"$work/db" | cut -c 1-12)
 name=$folder/$prefix-$stamp-r\${revision:-0}-$sum.db
 chmod 600 "$work/db" && mv -- "$work/db" "$name" && sync "$folder" || fail "$folder cannot be written to"

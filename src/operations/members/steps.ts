@@ -70,7 +70,7 @@ restore() {
   while read -r line; do ip $line 2>/dev/null; done <"$file"
   rm -f -- "$file"
 }
-fail() { echo "$1"; restore; exit 1; }
+fail() { printf '%s\\n' "$1"; restore; exit 1; }
 command -v ip >/dev/null || fail @denied
 command -v ping >/dev/null || ping() { busybox ping "$@"; }
 had=$(grep -sxF "address del $own/$bits dev $device" "$file")
@@ -90,13 +90,13 @@ if [ -n "$own" ] && [ -z "$had" ]; then
 fi
 umask 077
 if [ -n "$own" ]; then
-  echo "address del $own/$bits dev $device" >"$file"
+  printf '%s\\n' "address del $own/$bits dev $device" >"$file"
   ip address add "$own/$bits" dev "$device" valid_lft 3600 preferred_lft 3600 $flags 2>/dev/null ||
     ip address add "$own/$bits" dev "$device" || fail @denied
 fi
 for peer in "$@"; do
   for address in "\${peer%,*}" \${own:+"\${peer#*,}"}; do
-    echo "route del $address/$bits dev $device" >>"$file"
+    printf '%s\\n' "route del $address/$bits dev $device" >>"$file"
     ip route replace "$address/$bits" dev "$device" src "$source" || fail @denied
   done
 done`;

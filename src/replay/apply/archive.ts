@@ -19,7 +19,7 @@ LC_ALL=C; export LC_ALL
 root=$1 name=$2 sum=$3 version=$4 arch=$5 top=$6
 shift 6
 work=$root/.$name.$$
-fail() { echo "@! $1" >&2; rm -rf -- "$work"; exit 70; }
+fail() { printf '%s\\n' "@! $1" >&2; rm -rf -- "$work"; exit 70; }
 mkdir -p -- "$root" || fail "$root cannot be made"
 if [ -r "$root/$name/archive.sha256" ] && read -r there rest <"$root/$name/archive.sha256" && [ "$there" = "$sum" ]; then
   cat >/dev/null; exit 0
@@ -33,7 +33,7 @@ mkdir -- "$work" "$work/programs" || fail "$root cannot be written to"
 archive=$work/archive.tar.gz
 : >"$archive" || fail "$root cannot be written to"
 # A newly forked shell may lose a TERM. It also ends when the archive is gone.
-{ while sleep 1 >/dev/null && [ -e "$archive" ]; do echo "@got $(stat -c %s "$archive")"; done; } </dev/null 2>/dev/null &
+{ while sleep 1 >/dev/null && [ -e "$archive" ]; do printf '%s\\n' "@got $(stat -c %s "$archive")"; done; } </dev/null 2>/dev/null &
 watcher=$!
 cat >"$archive"; taken=$?
 kill -KILL "$watcher" 2>/dev/null
@@ -76,7 +76,7 @@ umask 022
 root=$1 name=$2 links=$3 backup=$4
 shift 4
 work=.etcd-wizard.$$
-fail() { echo "@! $1" >&2; rm -rf -- "$root/$work" "$links/$work"; exit 70; }
+fail() { printf '%s\\n' "@! $1" >&2; rm -rf -- "$root/$work" "$links/$work"; exit 70; }
 [ -x "$root/$name/etcd" ] || fail "$root/$name/etcd is not there"
 was=$(readlink "$root/current")
 rm -rf -- "$root"/.etcd-wizard.* "$links"/.etcd-wizard.*

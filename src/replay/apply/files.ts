@@ -21,7 +21,7 @@ type FilesAction = ActionOf<'files'>;
 /** Corrects modes and owners. One line a file on stdin: mode, owner, group, path, tab separated. */
 export const CORRECT_MODES = `set -u
 LC_ALL=C; export LC_ALL
-fail() { echo "$1" >&2; exit 1; }
+fail() { printf '%s\\n' "$1" >&2; exit 1; }
 ${ENTER}tab=$(printf '\\t')
 while IFS="$tab" read -r mode owner group path; do
   reach "$path"

@@ -25,13 +25,13 @@ rc-service --ifexists -- "$1" status >/dev/null 2>&1
 const MOVE_ASIDE = `set -eu
 umask 077
 [ -e "$1" ] || exit 0
-[ ! -e "$2" ] || { echo "$2 is there already" >&2; exit 1; }
+[ ! -e "$2" ] || { printf '%s\\n' "$2 is there already" >&2; exit 1; }
 mkdir -p -- "\${2%/*}"
 # On another file system it is copied, and half a copy helps nobody.
 if [ "$(stat -c %d -- "$1")" != "$(stat -c %d -- "\${2%/*}")" ]; then
   needed=$(du -sk -- "$1" | cut -f 1)
-  free=$(df -Pk -- "\${2%/*}" | { read -r head; read -r source size used free rest; echo "$free"; })
-  [ "\${free:-0}" -gt "$needed" ] || { echo "@! $free $needed" >&2; exit 1; }
+  free=$(df -Pk -- "\${2%/*}" | { read -r head; read -r source size used free rest; printf '%s\\n' "$free"; })
+  [ "\${free:-0}" -gt "$needed" ] || { printf '%s\\n' "@! $free $needed" >&2; exit 1; }
 fi
 # Files of an overlay may have another device than their folder and are mounted nowhere.
 mounted() { [ -d "$1" ] && [ ! -h "$1" ] && [ "$(stat -c %d -- "$1")" != "$(stat -c %d -- "\${1%/*}/.")" ]; }

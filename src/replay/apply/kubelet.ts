@@ -69,14 +69,14 @@ while :; do
     [ "$ended" -lt 3 ] || exit 72
   fi
   ! late || exit 73
-  echo "kubelet: $(systemctl is-active kubelet.service), etcd $([ -n "$seen" ] && echo 'was started' || echo 'has not been started yet')"
+  printf '%s\\n' "kubelet: $(systemctl is-active kubelet.service), etcd $([ -n "$seen" ] && echo 'was started' || echo 'has not been started yet')"
   sleep 1
 done`;
 
 const STOP = `${COMMON}out`;
 
 const SHOW = `${COMMON}
-echo "kubelet $(systemctl is-active kubelet.service), etcd $(pid=$(member); [ -n "$pid" ] && echo "runs (process $pid)" || echo 'does not run')"`;
+printf '%s\\n' "kubelet $(systemctl is-active kubelet.service), etcd $(pid=$(member); [ -n "$pid" ] && printf '%s\\n' "runs (process $pid)" || echo 'does not run')"`;
 
 /**
  * Logs of the last two containers, since the newest may just have started, without the runtime's time stamps; else the kubelet's own

@@ -46,7 +46,7 @@ while :; do
     [ "$absent" -lt 6 ] || exit 72
   fi
   [ $(($(date +%s) - began)) -lt "$limit" ] || exit 73
-  echo "OpenRC: $(state), etcd $([ -n "$pid" ] && echo runs || echo 'does not run')"
+  printf '%s\\n' "OpenRC: $(state), etcd $([ -n "$pid" ] && echo runs || echo 'does not run')"
   sleep 1
 done`;
 
@@ -54,7 +54,7 @@ const STOP = `${COMMON}
 halt`;
 
 const SHOW = `${COMMON}
-echo "$(state), etcd $(pid=$(member); [ -n "$pid" ] && echo "runs (process $pid)" || echo 'does not run')"`;
+printf '%s\\n' "$(state), etcd $(pid=$(member); [ -n "$pid" ] && printf '%s\\n' "runs (process $pid)" || echo 'does not run')"`;
 
 /** $1 log file, $2 number of lines. */
 const LOGS = '[ ! -e "$1" ] || exec tail -n "$2" -- "$1"';

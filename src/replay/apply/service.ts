@@ -52,7 +52,7 @@ export const FIND_MEMBER = `member() {
     { read -r comm <"$dir/comm"; } 2>/dev/null || continue
     [ "$comm" = etcd ] || continue
     if tr '\\000' '\\n' 2>/dev/null <"$dir/cmdline" | grep -qxF -e "$argument"; then
-      echo "\${dir#/proc/}"
+      printf '%s\\n' "\${dir#/proc/}"
       return
     fi
   done
