@@ -250,7 +250,7 @@ export class LivingCluster extends HostedHome<Name> {
       },
     ],
     [DISK_SCRIPT, () => 'copied, 0.002 s\n'.repeat(9)],
-    ['echo "missing $missing"', () => `version ${VERSION}\nfolder /var/tmp\n`],
+    ['"missing $missing"', () => `version ${VERSION}\nfolder /var/tmp\n`],
     [
       'etcd could not restore it',
       (name) => {

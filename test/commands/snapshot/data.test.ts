@@ -39,7 +39,7 @@ beforeEach(() => {
 const restoreTo =
   (sum: number): typeof pi1.answer =>
   ({ script, args }) => {
-    if (script.includes('echo "folder')) return { stdout: `version 3.5.1\nfolder ${args[2]}\n` };
+    if (script.includes('"folder $folder"')) return { stdout: `version 3.5.1\nfolder ${args[2]}\n` };
     const said = [{ HashKV: { header: { revision: etcd.revision }, hash: sum } }];
     return { stdout: `hash 0 ${JSON.stringify(said)}\n` };
   };
