@@ -20,6 +20,8 @@ export interface HostSettings {
   /** Unique on this machine: the lab's name and the host's. */
   id: string;
   name: string;
+  /** What the host calls itself. */
+  hostname: string;
   /** The number that its addresses end in, less ten. */
   number: number;
   addresses: HostAddresses;
@@ -78,7 +80,7 @@ export class Host {
 
   /** Puts the disk together: a copy of the image, and what makes this host this host. */
   async install(): Promise<void> {
-    const { folder, layers, gateway, id, number } = this.#settings;
+    const { folder, layers, gateway, id, number, hostname } = this.#settings;
     const [image, upper, work] = ['image', 'upper', 'work'].map((part) => join(folder, part)) as [
       string,
       string,
@@ -122,9 +124,9 @@ export class Host {
       'etc/machine-id',
       `${Buffer.from(`${id}`).toString('hex').padEnd(30, '0').slice(-30)}${String(number).padStart(2, '0')}\n`,
     );
-    await put('etc/hostname', `${this.name}\n`);
+    await put('etc/hostname', `${hostname}\n`);
     // As Debian's and Raspberry Pi OS's installers write it.
-    await put('etc/hosts', `127.0.0.1 localhost\n127.0.1.1 ${this.name}\n::1 localhost ip6-localhost ip6-loopback\n`);
+    await put('etc/hosts', `127.0.0.1 localhost\n127.0.1.1 ${hostname}\n::1 localhost ip6-localhost ip6-loopback\n`);
     await put('etc/resolv.conf', `nameserver ${gateway}\n`);
     await rm(join(this.#root, 'etc/apt/sources.list.d'), { recursive: true, force: true });
     await put('etc/apt/sources.list', `deb [trusted=yes] http://${gateway}:8000/debian/ ./\n`);
@@ -150,7 +152,7 @@ export class Host {
   /** Starts the host and waits until its sshd listens. Everything on its disk is as it was left. */
   async boot({ addressAfterMs = 0 }: BootOptions = {}): Promise<void> {
     if (this.#machine !== undefined) throw new Error(`${this.name} is running`);
-    const { id, addresses, changesAddresses } = this.#settings;
+    const { id, hostname, addresses, changesAddresses } = this.#settings;
     if (addressAfterMs === 0) await setAddresses(this.ns, addresses);
     else await dropAddresses(this.ns, addresses);
     const machine = [
@@ -166,7 +168,7 @@ export class Host {
     ];
     const args = [
       `--machine=${id}`,
-      `--hostname=${this.name}`,
+      `--hostname=${hostname}`,
       `--network-namespace-path=/run/netns/${this.ns}`,
       ...(changesAddresses ? ['--capability=CAP_NET_ADMIN'] : []),
       '-D',

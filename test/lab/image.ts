@@ -10,6 +10,7 @@ import { type EtcdVersion, etcdBinaries } from '../setup/etcd.ts';
 import { must } from '../setup/process.ts';
 import { ALPINE_CUSTOMISE, COPY_PROGRAM, unpackAlpine } from './alpine.ts';
 import { emulate } from './emulator.ts';
+import { PI_CUSTOMISE, PI_RELEASE } from './raspberry-pi.ts';
 import { RPM_CUSTOMISE, rpmSources } from './rpm.ts';
 
 export const ETCD_VARIANTS = [
@@ -29,12 +30,13 @@ export const ETCD_VARIANTS = [
  * `rpm`: nothing yet, on what stands in for Fedora: see rpm.ts.
  * `alpine`: nothing yet, on a real Alpine with OpenRC: see alpine.ts.
  * `consumers`: nothing, but the programs that hand-offs are for: see {@link CONSUMERS}.
+ * `raspberry-pi`: nothing yet, on a host like Raspberry Pi OS, which is always Debian 13: see raspberry-pi.ts.
  */
-export type EtcdVariant = (typeof ETCD_VARIANTS)[number];
+export type EtcdVariant = (typeof ETCD_VARIANTS)[number] | 'raspberry-pi';
 
 /** Logins of every host. `root` too, by key only. */
 export const USERS = {
-  /** sudo without a password, as on a Raspberry Pi. */
+  /** sudo without a password, except on `raspberry-pi` hosts. */
   pi: { password: 'raspberry' },
   /** sudo asks for the password. */
   pat: { password: 'correct horse' },
@@ -193,6 +195,7 @@ export async function imageLayers(
 ): Promise<string[]> {
   if (arch !== NATIVE_ARCH) await emulate(arch);
   if (etcd === 'alpine') return [await alpineImage(release)];
+  if (etcd === 'raspberry-pi') return raspberryPiLayers();
   const base = await baseImage(release, init, arch);
   if (etcd === 'none') return [base];
   if (etcd === '3.4' || etcd === '3.5') return [await binariesLayer(etcd, arch), base];
@@ -288,6 +291,18 @@ function consumersLayer(base: string, release: Release): Promise<string> {
       await must('chroot', [root, 'sh', '-c', CONSUMERS], { timeoutMs: 600_000 });
     }),
   );
+}
+
+async function raspberryPiLayers(): Promise<string[]> {
+  const base = await baseImage(PI_RELEASE, 'systemd', NATIVE_ARCH);
+  const customise = `set -e\n${NO_START}\n${PI_CUSTOMISE}`;
+  const layer = await once('layer-raspberry-pi', { base, customise }, (folder) =>
+    withLayer(base, folder, async (root) => {
+      await copyFile('/etc/resolv.conf', join(root, 'etc/resolv.conf'));
+      await must('chroot', [root, 'sh', '-c', customise], { timeoutMs: 600_000 });
+    }),
+  );
+  return [layer, base];
 }
 
 /** Mounts `folder` as a writable layer above the base for as long as `change` runs: what it writes is the new layer. */

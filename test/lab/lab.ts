@@ -13,6 +13,7 @@ import { type CliOptions, Controller, type ControllerOptions } from './controlle
 import { type BootOptions, Host } from './host.ts';
 import { aptRepository, type EtcdVariant, hostKey, type Init, imageLayers, pythonLayer } from './image.ts';
 import { createLabNet, gateway, MANAGEMENT_NET, type Management, MEMBER_NET, plugHost } from './network.ts';
+import { PI_HOSTNAME, PI_RELEASE } from './raspberry-pi.ts';
 import { claimName, removeLab, removeStale } from './stale.ts';
 
 export interface LabOptions {
@@ -85,10 +86,12 @@ export class Lab {
       typeof options.hosts === 'object'
         ? options.hosts
         : Array.from({ length: options.hosts ?? 3 }, (_, index) => `pi${index + 1}`);
-    const release = (index: number): Release =>
-      (typeof options.release === 'object' ? options.release[index] : options.release) ?? 'bookworm';
     const variant = (index: number): EtcdVariant =>
       (typeof options.etcd === 'object' ? options.etcd[index] : options.etcd) ?? 'present';
+    const isPi = (index: number): boolean => variant(index) === 'raspberry-pi';
+    const release = (index: number): Release =>
+      (typeof options.release === 'object' ? options.release[index] : options.release) ??
+      (isPi(index) ? PI_RELEASE : 'bookworm');
     const init = (index: number): Init =>
       (typeof options.init === 'object' ? options.init[index] : options.init) ?? 'systemd';
     const arch = (index: number): Arch =>
@@ -115,6 +118,7 @@ export class Lab {
         return new Host({
           id: `${id}-${name}`,
           name,
+          hostname: isPi(index) ? PI_HOSTNAME : name,
           number: index + 1,
           addresses,
           layers: layers[index] ?? [],
