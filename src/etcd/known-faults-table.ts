@@ -150,6 +150,13 @@ export const KNOWN_FAULTS: readonly KnownFault[] = [
     source: issue(13501),
   },
   {
+    id: 'failed-defragmentation',
+    severity: 'start',
+    harm: t`Defragmenting on a full disk can crash a member.`,
+    affected: { '3.4': [0, 35], '3.5': [0, 17] },
+    source: issue(18842),
+  },
+  {
     id: 'alarm-list',
     severity: 'start',
     harm: t`After a power cut, quiet members may not start.`,
