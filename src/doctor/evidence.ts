@@ -97,8 +97,8 @@ export interface FileEvidence {
   denied?: string;
   /** Resolved path, if links lead to the file. */
   target?: string;
-  /** Format of the content. `none`: text without a PEM block. */
-  form?: 'pem' | 'der' | 'pkcs12' | 'empty' | 'none' | 'binary';
+  /** Format of the content. `none`: text without a PEM block. `oversized`: too large to be inspected. */
+  form?: 'pem' | 'der' | 'pkcs12' | 'empty' | 'none' | 'binary' | 'oversized';
   /** Public PEM blocks (certificates, requests, CRLs), never keys. */
   text?: string;
   /** Labels of all PEM blocks in file order: CERTIFICATE, EC PRIVATE KEY, … */

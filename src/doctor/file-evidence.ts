@@ -34,8 +34,7 @@ export const buildAbsentFileEvidence = (about: FileMetadata, unreadable?: string
  */
 export function buildFileEvidence(bytes: Buffer, about: FileMetadata): FileEvidence {
   const evidence: FileEvidence = { ...about, exists: true, certificates: [] };
-  if (bytes.length > MAX_FILE_BYTES)
-    return { ...evidence, form: 'binary', damage: t`it is larger than 1 MB, unlike any certificate or key` };
+  if (bytes.length > MAX_FILE_BYTES) return { ...evidence, form: 'oversized' };
   const text = bytes.toString('latin1');
   if (text.trim() === '') return { ...evidence, form: 'empty' };
   if (text.includes('-----BEGIN ')) return { ...evidence, form: 'pem', ...readPemFile(text) };

@@ -231,10 +231,7 @@ it('limits the work on hostile files', () => {
   for (const label of ['OTHER', 'CERTIFICATE'])
     expect(judge(`${many}\n-----END ${label}-----\n`).certificates).toEqual([]);
   expect(judge(`-----BEGIN CERTIFICATE-----${' '.repeat(900_000)}x\n`).certificates).toEqual([]);
-  expect(judge(Buffer.alloc(3_000_000, 0x41))).toMatchObject({
-    form: 'binary',
-    damage: expect.stringContaining('1 MB'),
-  });
+  expect(judge(Buffer.alloc(3_000_000, 0x41))).toMatchObject({ form: 'oversized' });
 });
 
 describe.each(['3.4', '3.5'] as const)('etcd %s', async (version) => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { etcdBinaries } from '../setup/etcd.ts';
 import { waitFor } from '../setup/process.ts';
+import { expectAllWell } from './all-well.ts';
 import { actionsOf, runUntil } from './interruption.ts';
 import { Lab } from './lab.ts';
 
@@ -58,6 +59,9 @@ describe('a revoked client', () => {
     await exportTo('laptop', 'found');
     expect(await listAccepting('found')).toEqual(ALL);
     expect(await run('certs', 'list', 'homelab')).toMatch(/laptop .* revoked +\S*\/lost\n/);
+    // The members' logs are full of the lost laptop's attempts by now.
+    await listAccepting('lost');
+    await expectAllWell(lab, 'homelab');
   }, 300_000);
 
   it('stays out when the one certificate is revoked by which the members are reached', async () => {

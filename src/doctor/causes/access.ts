@@ -54,19 +54,17 @@ const listCallers = memoize((evidence: Evidence): Caller[] =>
 );
 
 /** @param find the rest of the sentence about the caller's certificate */
-const ofCallers =
-  (find: (caller: Caller) => readonly string[]): Rule =>
-  (evidence) =>
-    listCallers(evidence).flatMap((caller) =>
-      find(caller).map((text) => ({
-        hosts: [caller.host],
-        text: `${caller.held.label} ${text}.`,
-        values: { file: caller.held.path ?? caller.held.label, host: caller.host },
-      })),
-    );
+const ofCallers = (find: (caller: Caller) => readonly string[]) => (evidence: Evidence) =>
+  listCallers(evidence).flatMap((caller) =>
+    find(caller).map((text) => ({
+      hosts: [caller.host],
+      text: `${caller.held.label} ${text}.`,
+      values: { file: caller.held.path ?? caller.held.label, host: caller.host },
+    })),
+  );
 
 /** etcd compares only serials, of every presented certificate, and never checks the list's dates or issuer (checkCRL). */
-const detectRevokedCertificate = ofCallers(({ acceptor, port, held }) => {
+const listRevokedCallers = ofCallers(({ acceptor, port, held }) => {
   const list = acceptor.files[port === 'peer' ? 'peer-crl' : 'client-crl'];
   const serials = new Set(list?.crl?.serials.map(normalizeSerial));
   const revoked = held.certificates.find(({ serial }) => serials.has(normalizeSerial(serial)));
@@ -75,6 +73,18 @@ const detectRevokedCertificate = ofCallers(({ acceptor, port, held }) => {
     t`has the serial ${revoked.serial} ("${revoked.subject}"); ${formatFile(list, acceptor.name)} lists it as revoked`,
   ];
 });
+
+/** This computer has no newer certificate to export if its own is on the list. */
+const detectRevokedCertificate: Rule = (evidence) =>
+  listRevokedCallers(evidence).map((sign) =>
+    evidence.door === 'profile' && sign.hosts.includes(CLIENT)
+      ? {
+          ...sign,
+          words: t`This computer’s certificate was revoked, probably from another computer. A replay issues a new one.`,
+          commands: ['etcd-wizard replay PROFILE'],
+        }
+      : sign,
+  );
 
 const normalizeSerial = (serial: string): string => serial.replace(/^0+/, '').toUpperCase();
 
@@ -200,7 +210,7 @@ export const ACCESS = inFamily('access', [
       { blames: 'other' },
     ),
     observe: detectRevokedCertificate,
-    words: t`If the client or member is still authorized, it needs a new certificate. For a client that "etcd-wizard certs revoke" refuses there is one already: "certs export" writes its files.`,
+    words: t`If the client or member is still authorized, it needs a new certificate. If etcd-wizard manages the cluster, run a replay so that this computer has the new one, then export it with "etcd-wizard certs export".`,
     commands: ['openssl x509 -in {file} -noout -serial'],
     fixedBy: 'renew',
   },

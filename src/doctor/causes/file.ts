@@ -159,7 +159,10 @@ export const FILE = inFamily('file', [
       /open (?<file>[^\s:"]{1,300}\.crl(?:\.\w{1,4})?): |x509: (?:malformed (?:tbs )?crl|malformed reasonCode|unsupported crl|trailing data after CRL)|failed to parse CRL/i,
     ),
     leadsTo: ['file-missing', 'file-unreadable'],
-    words: t`Put the CRL in place, or take the setting out. A replay puts back the list that "etcd-wizard certs revoke" has made.`,
+    words: [
+      t`Restore the list. If "etcd-wizard certs revoke" created it, a replay restores it.`,
+      t`Remove the setting only as a last resort: etcd then accepts every revoked certificate again.`,
+    ],
     commands: ['openssl crl -in {file} -noout -text'],
     fixedBy: 'replay',
   },

@@ -6,7 +6,9 @@ import { isFailedCall } from '../log/failed-call.ts';
 import { isOrderlyStop } from '../log/manager.ts';
 import { isBriefDelay } from '../log/recovered.ts';
 import { ifText } from '../log/whole-text.ts';
+import { isAllWell } from '../outdated-lines.ts';
 import { isOfOtherEndpoint } from '../refused-names.ts';
+import { byLines, type Rule } from '../rules/frame.ts';
 import { describeCertificates } from '../rules/printed-certificates.ts';
 import { OWN_LOGIN } from '../rules/refused-requests.ts';
 import { describeSettings, isMeantForEtcd } from '../rules/setting.ts';
@@ -23,6 +25,16 @@ const harmless = (match: RegExp, rule: Partial<LineRule> = {}): LineRule => ({
   ...rule,
   when: (line, found, lines) => !isFailedCall(line) && rule.when?.(line, found, lines) !== false,
 });
+
+/** In a saved cluster that works, refusing a revoked certificate is what its owner asked for. */
+const describeRevokedVisits: Rule = (evidence) =>
+  evidence.door === 'profile' && isAllWell(evidence)
+    ? byLines([
+        harmless(/certificate serial (\S{1,80}) revoked/, {
+          summary: t`HOST refuses REMOTE, which still connects with the revoked certificate $1.`,
+        }),
+      ])(evidence)
+    : [];
 
 export const NOISE = inFamily('noise', [
   {
@@ -170,6 +182,7 @@ export const NOISE = inFamily('noise', [
       // What systemd could not do and says it goes on without, as in a container.
       harmless(/, ignoring(?::|\.?$)/i, { program: ['systemd'], when: ({ program }) => program === 'systemd' }),
     ],
+    observe: describeRevokedVisits,
     isHarmless: true,
     words: 'Nothing.',
   },

@@ -143,14 +143,21 @@ function findProblem({ host, kind, file }: Placed): Problem {
   if (file.unreadable !== undefined && host === CLIENT)
     return ['file-unreadable', t`cannot be read: ${file.unreadable.replace(/\.$/, '')}`];
   if (file.unreadable !== undefined || file.form === undefined) return undefined;
-  if (isCrl)
-    return file.crl === undefined ? ['crl-not-readable', t`holds no revocation list${damageOf(file)}`] : undefined;
+  if (isCrl) return findCrlProblem(file);
   const isPem = file.form === 'pem' && (file.blocks ?? []).length > 0;
   if (kind === 'key') return isPem ? findKeyProblem(file) : ['key-not-pem', formatForm(file)];
   if (isPem) return findCertificateProblem(file, kind);
   return kind === 'ca'
     ? ['ca-file-empty', t`${formatForm(file)}, so no certificate is trusted`]
     : ['certificate-not-pem', formatForm(file)];
+}
+
+function findCrlProblem(file: FileEvidence): Problem {
+  // etcd has no size limit for a list.
+  if (file.crl !== undefined || file.form === 'oversized') return undefined;
+  // DER is the right format here, so its usual explanation ("etcd reads PEM") does not apply.
+  if (file.form === 'der') return ['crl-not-readable', t`is damaged or is not a revocation list`];
+  return ['crl-not-readable', t`holds no revocation list${damageOf(file)}`];
 }
 
 /** Characters that a shell removes, but an environment file keeps. */
@@ -166,6 +173,7 @@ const FORMS: Record<NonNullable<FileEvidence['form']>, string> = {
   empty: t`is empty`,
   none: t`is text without a PEM block`,
   binary: t`is binary, not PEM`,
+  oversized: t`is larger than 1 MB, too large for a certificate or key`,
 };
 const damageOf = ({ damage }: FileEvidence): string => (damage === undefined ? '' : `: ${damage}`);
 const formatForm = (file: FileEvidence): string => `${FORMS[file.form ?? 'none']}${damageOf(file)}`;

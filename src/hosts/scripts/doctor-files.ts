@@ -73,6 +73,27 @@ look() {
 }
 head_of() { head -c 12 "$1" | od -An -v -tx1 | tr -d ' \\n'; }
 send() { say bytes "$path"; head -c ${FILE} "$place" | base64; }
+# der_element OFFSET TAG: true if a DER element with this tag begins there. Sets body and next to the offsets of its content and its end.
+der_element() {
+  body=$(($1 + 2))
+  set -- "$2" $(tail -c "+$(($1 + 1))" "$place" 2>/dev/null | head -c 6 | od -An -v -tu1)
+  [ $# -ge 3 ] && [ "$1" = "$2" ] || return 1
+  length=$3
+  shift 3
+  if [ "$length" -ge 128 ]; then
+    count=$((length - 128)) length=0
+    [ "$count" -le $# ] || return 1
+    body=$((body + count))
+    while [ "$count" -gt 0 ]; do length=$((length * 256 + $1)) count=$((count - 1)); shift; done
+  fi
+  next=$((body + length))
+}
+# Certificates, requests and CRLs in DER are a SEQUENCE (48) of content, algorithm and signature (BIT STRING, 3). No private key format
+# has this structure. Bytes after it could be a key, so it must fill the file.
+is_signed_der() {
+  der_element 0 48 && whole=$next && der_element "$body" 48 && der_element "$next" 48 && der_element "$next" 3 &&
+    [ "$next" = "$whole" ] && [ "$whole" = "$(stat -L -c %s "$place")" ]
+}
 public_file() {
   look file || return 0
   if grep -qs 'PRIVATE KEY' "$place"; then
@@ -89,10 +110,8 @@ AAAA
     fi
     return
   fi
-  if grep -qs -e '-----BEGIN ' "$place"; then send; return; fi
+  if grep -qs -e '-----BEGIN ' "$place" || is_signed_der; then send; return; fi
   case $(head_of "$place") in
-    # Certificates and CRLs in DER have a sequence in a sequence. Keys begin with a number or a short sequence.
-    3082????3082????a0* | 3082????3081??a0* | 3082????3082????02* | 3082????3081??02* | 3081??308???02*) send ;;
     3082????020103*) say kind "$path" pkcs12 ;;
     30*) say kind "$path" der ;;
     # "-----BEGIN CERT" in base64 once more, and in UTF-16; a web page.

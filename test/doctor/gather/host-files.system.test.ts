@@ -8,6 +8,7 @@ import { parseFactReport } from '../../../src/hosts/facts-lines.ts';
 import { createLocalTransport } from '../../../src/hosts/local.ts';
 import { BOOT, scriptThenInput } from '../../../src/hosts/scripts/boot.ts';
 import { DOCTOR_FILES_SCRIPT } from '../../../src/hosts/scripts/doctor-files.ts';
+import { writeCrl } from '../../../src/pki/crl-writer.ts';
 import { shells, temporary } from '../../hosts/shells.ts';
 
 let folder: string;
@@ -51,6 +52,7 @@ beforeAll(() => {
   put('empty.pem', '');
   writeFileSync(join(folder, 'utf16.pem'), Buffer.from(`\ufeff${cert}`, 'utf16le'));
   writeFileSync(join(folder, 'utf16-key.pem'), Buffer.from(`\ufeff${cert}${key}`, 'utf16le'));
+  put('both.der', text('cert.der') + text('key.der'));
   mkdirSync(join(folder, 'live'));
   symlinkSync('../cert.pem', join(folder, 'live/cert.pem'));
   symlinkSync('gone.pem', join(folder, 'live/dangling.pem'));
@@ -116,7 +118,8 @@ describe.each(shells())('the doctor’s file script under $name', ({ use }) => {
       ['page.html', { form: 'none' }],
       ['words.txt', { form: 'none' }],
       ['empty.pem', { form: 'empty' }],
-      ['cert.der', { form: 'der' }],
+      ['cert.der', { form: 'der', damage: expect.stringMatching(/a certificate/) }],
+      ['both.der', { form: 'der' }],
       ['key.der', { form: 'der' }],
       ['encrypted.der', { form: 'der' }],
       ['both.p12', { form: 'pkcs12' }],
@@ -127,6 +130,23 @@ describe.each(shells())('the doctor’s file script under $name', ({ use }) => {
     for (const [file, evidence] of expected)
       expect({ file, ...buildPublicFile(found, join(folder, file)) }).toMatchObject({ file, ...evidence });
     expect(secretsOf(output)).toEqual([]);
+  });
+
+  it('reads a revocation list in DER of any length, and not one that is cut off', async () => {
+    // DER lengths take one to four bytes, and the outer and inner ones grow at different sizes.
+    for (const count of [1, 2, 3, 4, 5, 6, 7, 8, 3000]) {
+      const serials = Array.from({ length: count }, (_, index) => `7${index.toString(16).padStart(15, '0')}`);
+      const path = join(folder, 'revoked.crl');
+      const list = writeCrl(
+        'x',
+        serials.map((serial) => ({ serial, at: 0 })),
+      );
+      writeFileSync(path, list);
+      writeFileSync(`${path}.cut`, list.subarray(0, -1));
+      const { found } = await examine([`public\t${path}`, `public\t${path}.cut`]);
+      expect(buildPublicFile(found, path).crl?.serials, `${count} serials`).toHaveLength(count);
+      expect(buildPublicFile(found, `${path}.cut`).crl).toBeUndefined();
+    }
   });
 
   it('sends only the public half of a key', async () => {

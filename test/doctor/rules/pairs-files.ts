@@ -276,5 +276,7 @@ export const FILES: Pair[] = [
   ['crl-not-readable', 'a revocation list that etcd may not read', hasCrl('', DENIED)],
   ['crl-not-readable', 'a folder as revocation list', hasCrl('', { damage: 'it is a folder' })],
   ['crl-not-readable', 'a web page as revocation list', hasCrl('<html>')],
+  ['crl-not-readable', 'a damaged revocation list in DER', hasCrl('', { form: 'der' })],
+  ['-', 'a revocation list above the size that is inspected', hasCrl(Buffer.alloc(1_100_000, 0x30))],
   ['-', 'a revocation list as DER', hasCrl(writeCrl('etcd-ca', [{ serial: 'ff', at: NOW }]))],
 ];
