@@ -39,7 +39,7 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
     };
     const setUp = async (to: string, more: Record<string, string> = secrets) => {
       const script = COPY_SCRIPT.replaceAll(SNAPSHOTS.folder, at('snapshots')).replace(
-        'PATH=/usr/sbin:/usr/bin:/sbin:/bin',
+        /^PATH=.*$/m,
         `PATH=$PATH:${programs}`,
       );
       await writeFile(at('snapshots/copy.sh'), script);

@@ -32,6 +32,19 @@ describe.each(shells())('hosts with $name', ({ use }) => {
     await watch(5);
     expect(await readSent()).toEqual([expect.stringMatching(/^homelab: It is over: pi2 does not answer\./)]);
   });
+
+  it('quote a server’s error as it is, and ignore records that they do not know', async () => {
+    const error = 'Vault says no\\nown disk pi9 100%';
+    await mkdir(at('pi1/renewal'));
+    await writeFile(at('pi1/renewal/last'), `failed 1 ${error}\n`);
+    await writeFile(at('pi1/notify/state'), 'state unknown pi1 3 0 3 pi1 1\nstate disk pi1 3 0 3 pi1 soon\n');
+    await watch(3, ['pi1']);
+    const [message = '', ...others] = await readSent();
+    expect(others).toEqual([]);
+    expect(message.split('\n')[0]).toBe(`homelab: pi1 cannot renew its certificates. ${error}`);
+    expect(message).not.toContain('nearly full');
+    expect(await readFile(at('pi1/notify/state'), 'utf8')).toMatch(/^state renewal [^\n]*\n$/);
+  });
 });
 
 const hasPrograms = (await run('sh', ['-c', 'command -v curl && command -v openssl'])).code === 0;

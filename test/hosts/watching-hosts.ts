@@ -89,6 +89,7 @@ export async function setUp(to = 'ntfy:https://ntfy.example/homelab'): Promise<v
     const script = WATCH_SCRIPT.replaceAll(NOTIFY.memory, at(host, 'memory'))
       .replaceAll(NOTIFY.folder, at(host, 'notify'))
       .replaceAll('/run/', `${at('run')}/`)
+      .replace(/^PATH=.*$/m, '')
       .replaceAll('/proc/mounts', at('mounts'));
     await writeFile(at(host, 'notify/watch.sh'), script);
   }

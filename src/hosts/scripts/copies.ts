@@ -1,6 +1,7 @@
 /** Copies of snapshots outside of the cluster, which restic encrypts. */
 import { COPIES, SNAPSHOTS } from '../../etcd/host-timers.ts';
 import { IS_BUSY } from './renewal.ts';
+import { TO_NUMBER } from './to-number.ts';
 
 /** By this tag only its own copies are listed and deleted. */
 const TAG = 'etcd-wizard';
@@ -40,7 +41,7 @@ explain() {
   # busybox's timeout has the status of the program that it ends.
   if [ "$1" = 124 ] || [ "$1" = 143 ] || grep -q 'signal terminated' "$2"; then
     said=$(sed -n 's/.* returned error, retrying after [^:]*: //p' "$2" | tail -n 1 | cut -c 1-300)
-    echo "$LATE\${said:+: $said}"
+    printf '%s\\n' "$LATE\${said:+: $said}"
     return
   fi
   said=
@@ -49,7 +50,7 @@ explain() {
   [ -n "$said" ] || said=$(sed -n 's/^Fatal: //p' "$2" | head -n 1)
   [ -n "$said" ] || said=$(grep . "$2" | tail -n 1)
   case $said in *'wrong password'*) said="$said. Copies of before need theirs: --copy-password-file" ;; esac
-  echo "$said" | cut -c 1-300
+  printf '%s\\n' "$said" | cut -c 1-300
 }
 # Names of all copies, the oldest first.
 list_copies() {
@@ -59,13 +60,12 @@ list_copies() {
 }`;
 
 /**
- * Reads the copies, on a host or on the user's computer. Arguments: folder of secrets, repository, login and port for SSH, and the name of a
- * copy, which is then printed. Without a name it lists all.
+ * Reads the copies. Arguments: folder of secrets, repository, login and port for SSH, and the name of a copy, which is then printed. Without
+ * a name it lists all. The caller sets PATH: it also runs on the user's computer.
  */
 export const READ_COPIES = `set -u
 umask 077
 LC_ALL=C; export LC_ALL
-PATH=$PATH:/usr/local/bin:/opt/homebrew/bin
 secrets=$1 copy_repository=$2 copy_login=$3 copy_port=$4
 command -v restic >/dev/null || { echo 'restic is not installed there' >&2; exit 1; }
 [ -f "$secrets/password" ] || { echo 'The password of the copies is not there' >&2; exit 1; }
@@ -77,6 +77,11 @@ if [ -z "$5" ]; then list_copies "$work"
 else copies 43200 dump --no-lock --tag ${TAG} --path "/$5" latest "/$5" 2>"$work/errors"
 fi || { explain $? "$work/errors" >&2; exit 1; }
 `;
+
+/** Stages in memory, so that it also works on a host whose disk is full or read-only. */
+export const READ_COPIES_ON_HOST = `PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin; export PATH
+TMPDIR=/run; export TMPDIR
+${READ_COPIES}`;
 
 /**
  * Started by the timer in place of `save.sh`, which it runs first. Its last result stays in `copied`, which every user of the host can read:
@@ -91,6 +96,7 @@ export const COPY_SCRIPT = `#!/bin/sh
 set -u
 umask 077
 LC_ALL=C TZ=UTC0; export LC_ALL TZ
+PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin; export PATH
 cd ${SNAPSHOTS.folder} || exit 1
 here=$PWD secrets=${COPIES.folder} how=\${1-} newest=0 name= state= work=
 status=0
@@ -102,8 +108,8 @@ fi
 ${IS_BUSY}
 [ -n "$how" ] || ! is_busy || exit "$status"
 . ./settings
-PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin
 ${OPEN_COPIES}
+${TO_NUMBER}
 
 # Another run may be at work.
 exec 9>"$secrets/lock"
@@ -114,7 +120,7 @@ saved=0 file=
 { { read -r _ && read -r _ saved _ file; } <last; } 2>/dev/null
 state=$(sed -n 's/^copies: \\([a-z]*\\) .*/\\1/p' copied 2>/dev/null)
 { { read -r _ && read -r _ newest name; } <copied; } 2>/dev/null
-[ -n "$newest" ] || newest=0
+saved=$(to_number "$saved") newest=$(to_number "$newest")
 [ -f "$file" ] || saved=0
 # Once in each interval, by the first host that has saved.
 is_due() { [ $((\${1:-0} / every)) -lt $((saved / every)) ]; }
@@ -122,13 +128,15 @@ is_due() { [ $((\${1:-0} / every)) -lt $((saved / every)) ]; }
 
 trap '[ -z "$work" ] || rm -rf -- "$work"' EXIT
 trap 'exit 1' HUP INT TERM
-work=$(mktemp -d) || exit 1
+# Left by runs that were killed.
+find "$secrets" -maxdepth 1 -name 'work.*' -mtime +1 -exec rm -rf -- {} +
+work=$(mktemp -d "$secrets/work.XXXXXX") || exit 1
 report() {
   {
     printf 'copies: %s %s %s\\n' "$1" "$(date +%s)" "$2"
     [ -z "$name" ] || printf 'copied: %s %s\\n' "$newest" "$name"
   } >copied.new && chmod 644 copied.new && mv -f copied.new copied
-  echo "$2" >&2
+  printf '%s\\n' "$2" >&2
   [ -n "\${INVOCATION_ID-}" ] || logger -t ${SNAPSHOTS.unit} -- "$2" 2>/dev/null
 }
 fail() { if [ "$how$state" = unready ] || [ "$how" = begin ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
@@ -161,7 +169,7 @@ copies 120 cat config --no-lock >/dev/null 2>"$work/errors" 9>&- || {
 }
 # seconds NAME: when its data was saved.
 seconds() {
-  date -u -d "$(echo "$1" | sed 's/.*-\\(....\\)\\(..\\)\\(..\\)T\\(..\\)\\(..\\)\\(..\\)Z-r.*/\\1-\\2-\\3 \\4:\\5:\\6/')" +%s
+  date -u -d "$(printf '%s\\n' "$1" | sed 's/.*-\\(....\\)\\(..\\)\\(..\\)T\\(..\\)\\(..\\)\\(..\\)Z-r.*/\\1-\\2-\\3 \\4:\\5:\\6/')" +%s
 }
 list_copies "$work" >"$work/names" 9>&- || fail "$copy_to cannot be read: $(explain $? "$work/errors")"
 last=$(tail -n 1 "$work/names")

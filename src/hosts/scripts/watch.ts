@@ -3,6 +3,10 @@ import { GRACE, NOTIFY } from '../../etcd/host-timers.ts';
 import { ROOT_ONLY } from './programs.ts';
 import { IS_BUSY, TO_SECONDS } from './renewal.ts';
 import { HAS_CRON } from './snapshot-timer.ts';
+import { TO_NUMBER } from './to-number.ts';
+
+/** Each has `say_KIND` and `next_KIND` in the settings. */
+const KINDS = 'down quorum space expiry fault disk frozen snapshot copy diskcopy renewal'.split(' ');
 
 /**
  * Every host draws the same conclusions from what it sees, so that they need not talk to each other: the first healthy host writes, and all
@@ -24,6 +28,7 @@ function closer(id,  i) {
   for (i = 1; i <= members; i++) if (rank[names[i]] > 1 && started[names[i]] <= since[id]) return names[i]
   return speaker
 }
+function isKind(word) { return word ~ /^(${KINDS.join('|')})$/ }
 function rest(from,  text, i) { for (i = from; i <= NF; i++) text = text (i > from ? " " : "") $i; return text }
 $1 == "member" {
   rank[$2] = $3; started[$2] = $7; names[++members] = $2
@@ -34,12 +39,14 @@ $1 == "member" {
   if ($6 >= 80 && $6 > full) full = $6
   split($5, version, "."); versions[$5] = version[1] "." version[2]; patch[$5] = version[3]
 }
-$1 == "own" { find($2 " " $3, rest(4)) }
+$1 == "own" && isKind($2) { find($2 " " $3, rest(4)) }
 $1 == "fault" {
   for (each in versions)
     if (versions[each] == $2 && patch[each] >= $3 && ($4 == "-" || patch[each] < $4) && !(("fault " each) in found)) find("fault " each, $5)
 }
-$1 == "state" { id = $2 " " $3; known[id] = ++states; level[id] = $4; calm[id] = $5; need[id] = $6; writer[id] = $7; since[id] = $8; ids[states] = id }
+$1 == "state" && NF == 8 && isKind($2) && ($4 $5 $6 $8) ~ /^[0-9]+$/ {
+  id = $2 " " $3; known[id] = ++states; level[id] = $4; calm[id] = $5; need[id] = $6; writer[id] = $7; since[id] = $8; ids[states] = id
+}
 END {
   if (!led) find("quorum " cluster)
   if (full) find("space " cluster, full " %")
@@ -78,7 +85,7 @@ export const WATCH_SCRIPT = `#!/bin/sh
 set -u
 umask 077
 LC_ALL=C; export LC_ALL
-PATH=$PATH:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin
+PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin; export PATH
 cd ${NOTIFY.folder} || exit 1
 . ./settings
 here=$PWD how=\${1-} now=$(date +%s)
@@ -94,7 +101,7 @@ report() {
   for file in state unsent last; do cat "$run/$file" >"$file.new" && mv -f "$file.new" "$file"; done 2>/dev/null
   chmod 644 last
   [ "$1" != ok ] || return 0
-  if [ -n "\${INVOCATION_ID-}" ]; then echo "<4>$2" >&2; else echo "$2" >&2; logger -t ${NOTIFY.unit} -- "$2" 2>/dev/null; fi
+  if [ -n "\${INVOCATION_ID-}" ]; then printf '<4>%s\\n' "$2" >&2; else printf '%s\\n' "$2" >&2; logger -t ${NOTIFY.unit} -- "$2" 2>/dev/null; fi
 }
 fail() { report unready "$1"; [ "$how" != first ]; exit; }
 
@@ -137,7 +144,7 @@ send() {
     # The path is the name by which curl greets the server: as mail programs do, whose hosts have none in public.
     mail) post "\${login:+"user = \\"$(printf %s "$login" | escape):$secret\\""}" --crlf $encryption --mail-from "$from" --mail-rcpt "$to" -T "$run/body" "$url/[127.0.0.1]" ;;
     command)
-      root_only "$program" || { echo "$program is missing, or others than root can replace it" >"$run/errors"; return 1; }
+      root_only "$program" || { printf '%s is missing, or others than root can replace it\\n' "$program" >"$run/errors"; return 1; }
       timeout 25 "$real" "$title" <"$run/rest" >/dev/null 2>"$run/errors" ;;
   esac
 }
@@ -151,11 +158,11 @@ if [ "$how" = first ] || grep -q '^unready ' last 2>/dev/null; then
   ${HAS_CRON}
   has_cron || fail 'No cron runs here, so nothing would be noticed. On Alpine: rc-update add crond; rc-service crond start'
   # Once for each way, and not again with each new version of this script.
-  proof=$(echo "$service \${url-} \${topic-} \${to-} \${program-}" | cat - secret | cksum)
+  proof=$(printf '%s\\n' "$service \${url-} \${topic-} \${to-} \${program-}" | cat - secret | cksum)
   if [ "$(cat tested 2>/dev/null)" != "$proof" ]; then
-    { printf "$say_test\\n" "$me"; echo "$say_more"; } >"$run/test"
+    { printf "$say_test\\n" "$me"; printf '%s\\n' "$say_more"; } >"$run/test"
     send "$run/test" || fail "The test message could not be sent: $(why)."
-    echo "$proof" >tested
+    printf '%s\\n' "$proof" >tested
   fi
   changed=yes
   report ok 'The way was tested.'
@@ -163,6 +170,7 @@ if [ "$how" = first ] || grep -q '^unready ' last 2>/dev/null; then
 fi
 
 ${TO_SECONDS}
+${TO_NUMBER}
 # look NAME URL: a line about a member, as the judge below reads it.
 look() {
   dates=$(timeout 5 openssl s_client -connect "\${2#*//}" -cert "$cert" -key "$key" </dev/null 2>/dev/null | openssl x509 -noout -dates 2>/dev/null)
@@ -176,7 +184,7 @@ look() {
   curl -q -g -s --noproxy '*' --max-time 10 --cacert "$ca" --cert "$cert" --key "$key" -w '\\n@ %{http_code} %{time_total}\\n' "$2/metrics" |
     awk -v name="$1" -v now="$now" -v expiry="$expiry" '
       /^etcd_server_has_leader / { leader = $2 }
-      /^etcd_server_version\\{/ { split($0, quoted, "\\""); version = quoted[2] }
+      /^etcd_server_version\\{/ { split($0, quoted, "\\""); if (quoted[2] ~ /^[0-9][0-9A-Za-z.+-]*$/) version = quoted[2] }
       /^etcd_mvcc_db_total_size_in_bytes / { size = $2 }
       /^etcd_server_quota_backend_bytes / { quota = $2 }
       /^process_start_time_seconds / { start = $2 }
@@ -191,31 +199,31 @@ own() {
   for folder in $folders; do
     set -- $(df -Pk "$folder" 2>/dev/null | tail -n 1)
     [ $# -ge 6 ] || continue
-    [ "\${5%\\%}" -lt 90 ] || echo "own disk $me $folder: $5"
+    [ "\${5%\\%}" -lt 90 ] || printf '%s\\n' "own disk $me $folder: $5"
     # Of the nearest mount point. This unit has its own ones, where all else is read-only.
     ! awk -v at="$folder/" 'index(at, $2 == "/" ? $2 : $2 "/") == 1 && length($2) >= best { best = length($2); options = $4 }
-      END { exit options !~ /^ro(,|$)/ }' /proc/mounts || echo "own frozen $me $folder"
+      END { exit options !~ /^ro(,|$)/ }' /proc/mounts || printf '%s\\n' "own frozen $me $folder"
   done
-  read -r state _ text <../renewal/last && [ "$state" = failed ] && echo "own renewal $me $text"
+  read -r state _ text <../renewal/last && [ "$state" = failed ] && printf '%s\\n' "own renewal $me $text"
   [ -e ../snapshots/settings ] && (
     . ../snapshots/settings
     { read -r state at text; read -r _ saved _; } <../snapshots/last
     [ "$state" != ok ] || saved=\${saved:-$at}
-    [ $((now - \${saved:-0})) -le $((2 * every + ${GRACE.snapshot})) ] || echo "own snapshot $me $text"
+    [ $((now - $(to_number "$saved"))) -le $((2 * every + ${GRACE.snapshot})) ] || printf '%s\\n' "own snapshot $me $text"
     state= copied=
     { read -r _ state _ text; read -r _ copied _; } <../snapshots/copied
     case \${copy_to:+$state} in failed | unready) ;; *) exit ;; esac
     # Others may have copied for an interval before this host hears of it.
-    [ $((now - \${copied:-0})) -gt $((2 * every + ${GRACE.copy})) ] || exit
+    [ $((now - $(to_number "$copied"))) -gt $((2 * every + ${GRACE.copy})) ] || exit
     # A disk is at one host. Any other place fails for all of them, and one writes.
     case $copy_to in /*) kind=diskcopy ;; *) kind=copy ;; esac
-    echo "own $kind $cluster $me: $text"
+    printf '%s\\n' "own $kind $cluster $me: $text"
   )
 } 2>/dev/null
 {
   for member in $members; do cat "$run/look.\${member%%=*}"; done
   own
-  echo "$faults"
+  printf '%s\\n' "$faults"
   cat "$run/state"
 } | awk -v me="$me" -v cluster="$cluster" -v now="$now" '
 BEGIN { speaker = me }${JUDGE}' >"$run/judged"
@@ -223,12 +231,15 @@ grep '^state ' "$run/judged" >"$run/state"
 if grep -q -E '^(begin|over) ' "$run/judged"; then
   grep -v '^state ' "$run/judged" | while read -r event kind name since detail; do
     case $event in
-      works) printf "$say_works\\n" "$(echo $kind $name $since $detail)"; continue ;;
-      stands) printf "$say_stands\\n" "$(echo \${kind:--} $name $since $detail)"; continue ;;
+      works) printf "$say_works\\n" "$kind\${name:+ $name}\${since:+ $since}\${detail:+ $detail}"; continue ;;
+      stands) printf "$say_stands\\n" "\${kind:--}\${name:+ $name}\${since:+ $since}\${detail:+ $detail}"; continue ;;
     esac
-    eval "say=\\$say_$kind next=\\$next_$kind"
+    case $kind in
+${KINDS.map((kind) => `      ${kind}) say=$say_${kind} next=$next_${kind} ;;`).join('\n')}
+      *) continue ;;
+    esac
     said=$(printf "$say" "$name")
-    if [ "$event" = begin ]; then echo "$said\${detail:+ $detail}"; else printf "$say_over\\n" "$said"; fi
+    if [ "$event" = begin ]; then printf '%s\\n' "$said\${detail:+ $detail}"; else printf "$say_over\\n" "$said"; fi
     printf "$say_began\\n" "$(date -d "@$since" '+%Y-%m-%d %H:%M')"
     [ "$event" != begin ] || printf "$say_next\\n" "$next"
   done >>"$run/unsent"

@@ -9,7 +9,7 @@ import { COPIES } from '../../etcd/host-timers.ts';
 import { parseSnapshotName } from '../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createLocalTransport } from '../../hosts/local.ts';
-import { READ_COPIES } from '../../hosts/scripts/copies.ts';
+import { READ_COPIES, READ_COPIES_ON_HOST } from '../../hosts/scripts/copies.ts';
 import type { ConnectQuestions, Transport } from '../../hosts/transport.ts';
 import { describeSshLogin, getRepository, parseCopyPlace } from '../../profile/copies-schema.ts';
 import type { Profile } from '../../profile/schema.ts';
@@ -34,11 +34,13 @@ interface Request {
 /** Milliseconds; the script has a limit of its own. */
 const LIST_MS = 150_000;
 const FETCH_MS = 12 * 3600_000;
+/** On the user's computer restic may come from Homebrew. */
+const LOCAL_PATH = 'PATH=$PATH:/usr/local/bin:/opt/homebrew/bin';
 
 /** @returns names, the newest first @throws WizardError */
 export async function listCopies(io: CommandIo, request: Request): Promise<string[]> {
-  const output = await readCopies(io, request, '', (transport, run) =>
-    transport.exec(READ_COPIES, { ...run, timeoutMs: LIST_MS }),
+  const output = await readCopies(io, request, '', (transport, script, run) =>
+    transport.exec(script, { ...run, timeoutMs: LIST_MS }),
   );
   const names = output.toString().split('\n');
   return names.filter((name) => parseSnapshotName(name) !== undefined).reverse();
@@ -61,12 +63,12 @@ export async function fetchIfCopy(io: CommandIo, file: string, request: Request)
   const { report = (text: string) => void (io.flags.json || io.err(text)) } = request;
   report(t`Fetching ${file}`);
   const part = `${path}.part`;
-  await readCopies(io, request, file, async (transport, run) => {
+  await readCopies(io, request, file, async (transport, script, run) => {
     // The file has all secrets of the cluster.
     rmSync(part, { force: true });
     const handle = openSync(part, 'wx', 0o600);
     try {
-      return await transport.exec(READ_COPIES, {
+      return await transport.exec(script, {
         ...run,
         timeoutMs: FETCH_MS,
         onData: (bytes) => {
@@ -91,7 +93,7 @@ async function readCopies(
   io: CommandIo,
   { profile, options, questions }: Request,
   name: string,
-  exec: (transport: Transport, run: Run) => ReturnType<Transport['exec']>,
+  exec: (transport: Transport, script: string, run: Run) => ReturnType<Transport['exec']>,
 ): Promise<Buffer> {
   const to =
     options.from === undefined
@@ -105,7 +107,8 @@ async function readCopies(
   const repository = getRepository(profile.name, to);
   const { login, port } = describeSshLogin(to);
   const read = async (transport: Transport, secrets: string, privileged: boolean): Promise<Buffer> => {
-    const { code, stdout, stderr } = await exec(transport, {
+    const script = privileged ? READ_COPIES_ON_HOST : `${LOCAL_PATH}\n${READ_COPIES}`;
+    const { code, stdout, stderr } = await exec(transport, script, {
       args: [secrets, repository, login, port, name],
       privileged,
       signal: io.signal,
@@ -145,4 +148,4 @@ async function readCopies(
 }
 
 const hasRestic = async (here: Transport): Promise<boolean> =>
-  (await here.exec('PATH=$PATH:/usr/local/bin:/opt/homebrew/bin; command -v restic')).code === 0;
+  (await here.exec(`${LOCAL_PATH}; command -v restic`)).code === 0;

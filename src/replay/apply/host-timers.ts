@@ -168,7 +168,7 @@ async function setUpTimer(
   );
   // Shows that the script can start within systemd's limits. It has nothing to do while this run holds the lock.
   const trial = `{ systemctl start ${unit} 2>/dev/null || {
-  echo "systemd cannot start it (status $(systemctl show -p ExecMainStatus --value ${unit})): journalctl -u ${unit}"; exit 1; }; }`;
+  printf '%s\\n' "systemd cannot start it (status $(systemctl show -p ExecMainStatus --value ${unit})): journalctl -u ${unit}"; exit 1; }; }`;
   const steps = [
     ...start,
     `"$1"/${script}`,

@@ -1,6 +1,6 @@
 /** `snapshot list` and `snapshot schedule` on hosts in memory. */
 import { beforeEach, expect, it } from 'vitest';
-import { READ_COPIES } from '../../../src/hosts/scripts/copies.ts';
+import { READ_COPIES_ON_HOST } from '../../../src/hosts/scripts/copies.ts';
 import { MemoryCluster } from '../memory-cluster.ts';
 
 const cluster = new MemoryCluster();
@@ -43,7 +43,7 @@ it('shows the copies elsewhere, as many as fit, through the first host that read
       typeof copies === 'string'
         ? { code: 1, stderr: copies }
         : { stdout: ['another file', ...Array.from({ length: copies }, (_, index) => nameCopy(index))].join('\n') };
-    host.answer = ({ script }) => (script === READ_COPIES ? answer : report('ok', 1));
+    host.answer = ({ script }) => (script === READ_COPIES_ON_HOST ? answer : report('ok', 1));
   };
   const shown: string[] = [];
   for (const to of ['ssh://backup@nas.home/srv', '/mnt/no-disk']) {

@@ -2,7 +2,7 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { READ_COPIES } from '../../../src/hosts/scripts/copies.ts';
+import { READ_COPIES_ON_HOST } from '../../../src/hosts/scripts/copies.ts';
 import { MemoryCluster } from '../../commands/memory-cluster.ts';
 
 const NAME = 'lab-pi1-20261220T143000Z-r9-0123456789ab.db';
@@ -23,7 +23,7 @@ beforeEach(async () => {
   await cluster.configure(COPIES);
   for (const [name, host] of Object.entries({ pi1, pi2 }))
     host.answer = ({ script, args }) => {
-      if (script !== READ_COPIES) return {};
+      if (script !== READ_COPIES_ON_HOST) return {};
       asked.push(`${name} ${args.slice(1).join(' ')}`);
       return { stdout: cluster.etcd.formatSnapshot() };
     };
