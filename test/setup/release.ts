@@ -1,7 +1,7 @@
 /** Release archives with the layout of etcd's own, made from the distribution's binaries. */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { NATIVE_ARCH } from './apt.ts';
 import { once } from './cache.ts';
@@ -31,12 +31,14 @@ export async function release(minor: EtcdVersion, arch = GO_ARCH): Promise<Relea
   const name = `etcd-v${version}-linux-${arch}`;
   const folder = await once(
     arch === GO_ARCH ? `release-${minor}` : `release-${minor}-${arch}`,
-    { name, etcd },
+    { name, etcd, hasSymlink: true },
     async (part) => {
       const top = join(part, name);
       await mkdir(join(top, 'Documentation'), { recursive: true });
-      for (const text of ['README.md', 'README-etcdctl.md', 'Documentation/README.md'])
+      for (const text of ['README.md', 'README-etcdctl.md', 'Documentation/docs.md'])
         await writeFile(join(top, text), '# etcd\n');
+      // As in the official archives of 3.3 and 3.4.
+      await symlink('docs.md', join(top, 'Documentation/README.md'));
       const etcdutl = join(dirname(etcdctl), 'etcdutl');
       for (const program of [etcd, etcdctl, ...(existsSync(etcdutl) ? [etcdutl] : [])])
         await copyFile(program, join(top, program.slice(dirname(program).length + 1)));

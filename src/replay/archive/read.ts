@@ -1,5 +1,6 @@
 /** Verifies the contents of a release archive without unpacking it. */
 
+import { posix } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
@@ -11,7 +12,7 @@ import { readElfArch } from '../../etcd/arch.ts';
 import { PROGRAMS, parseReleaseName, REQUIRED_PROGRAMS } from '../../etcd/release.ts';
 import type { ArchiveFact } from '../../plan/input.ts';
 
-/** etcd's releases have under 100 MB in some 30 entries. */
+/** etcd's releases have under 100 MB in at most a few hundred entries. */
 const MAX_UNPACKED = 1 << 30;
 const MAX_ENTRIES = 10_000;
 const ELF_HEAD = 20;
@@ -41,12 +42,14 @@ export async function readArchive(archive: Buffer, arch: string): Promise<Archiv
         throw createArchiveError(t`It holds far more than an etcd release does.`);
       if (name.startsWith('/') || name.split('/').includes('..'))
         throw createArchiveError(t`It holds "${name}", a path that leads out of the folder that it is unpacked to.`);
-      if (type !== 'file' && type !== 'directory' && type !== 'contiguous-file')
-        throw createArchiveError(t`It holds a ${type} ("${name}"); an etcd release has files and folders only.`);
-      const [top = '', program = '', ...deeper] = name.replace(/^\.\//, '').split('/');
-      const wanted = type === 'file' && deeper.length === 0 && (PROGRAMS as readonly string[]).includes(program);
+      const [top = '', program = '', ...deeper] = posix.normalize(name).split('/');
+      // Hosts unpack only the programs. Other entries may be anything: the documentation of 3.3 and 3.4 has a symlink.
+      const isUnpacked = (PROGRAMS as readonly string[]).includes(program);
+      if (isUnpacked && type !== 'file' && type !== 'directory')
+        throw createArchiveError(t`It holds a ${type} ("${name}") in place of a program.`);
+      const wanted = isUnpacked && type === 'file' && deeper.length === 0;
       if (wanted && found.has(program)) throw createArchiveError(t`It holds ${program} twice.`);
-      if (wanted && name.startsWith('./'))
+      if (wanted && name !== `${top}/${program}`)
         throw createArchiveError(t`It names its files "${name}", not as an etcd release does.`);
       const head: Buffer[] = [];
       let have = 0;

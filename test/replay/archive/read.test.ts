@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { readElfArch } from '../../../src/etcd/arch.ts';
@@ -21,6 +22,21 @@ describe('a release archive', () => {
     });
   });
 
+  // The lists follow etcd's scripts/build-binary at these tags: the programs, three READMEs and the Documentation folder.
+  it.each(['3.3.27', '3.4.45'])('is accepted with the entries of the official %s', async (version) => {
+    const top = `etcd-v${version}-linux-amd64`;
+    const lines = readFileSync(new URL(`entries/${version}.txt`, import.meta.url), 'utf8')
+      .trim()
+      .split('\n');
+    const entries = lines.map((line): Entry => {
+      const [path = '', linkname] = line.split(' -> ');
+      const name = `${top}/${path}`;
+      if (linkname !== undefined) return { name, type: 'symlink', linkname };
+      return path.endsWith('/') ? { name, type: 'directory' } : { name, content: elf('amd64') };
+    });
+    expect(await read(await archive(entries))).toMatchObject({ version, programs: ['etcd', 'etcdctl'] });
+  });
+
   it('may have a folder whose name has no version', async () => {
     const found = await read(await archive(usual('my-etcd')));
     expect(found).toMatchObject({ top: 'my-etcd' });
@@ -32,18 +48,21 @@ describe('a release archive', () => {
   const REFUSED: [what: string, entries: Entry[], why: RegExp][] = [
     ['a path that climbs out', plus({ name: `${TOP}/../../etc/cron.d/x`, content: 'x' }), /leads out of the folder/],
     ['an absolute path', plus({ name: '/etc/cron.d/x', content: 'x' }), /"\/etc\/cron.d\/x", a path that leads out/],
-    ['a link', plus({ name: `${TOP}/etcd-link`, type: 'symlink', linkname: '/etc' }), /holds a symlink/],
     [
       'a program that is a link',
       [...without('etcd'), { name: `${TOP}/etcd`, type: 'symlink', linkname: '/bin/sh' }],
       /holds a symlink/,
     ],
     [
-      'a hard link',
-      plus({ name: `${TOP}/x`, type: 'link', linkname: '/etc/shadow' }),
-      /holds a link \("etcd-v.*\/x"\)/,
+      'a hard link that overwrites a program',
+      plus({ name: `${TOP}/./etcd`, type: 'link', linkname: '/etc/shadow' }),
+      /holds a link \("etcd-v.*\/etcd"\)/,
     ],
-    ['a device', plus({ name: `${TOP}/x`, type: 'character-device' }), /holds a character-device/],
+    [
+      'a device below a program’s name',
+      plus({ name: `${TOP}/etcd/x`, type: 'character-device' }),
+      /holds a character-device/,
+    ],
     ['no etcd', without('etcd'), /holds no etcd in its first folder/],
     ['a folder for etcd', [...without('etcd'), { name: `${TOP}/etcd/`, type: 'directory' }], /holds no etcd/],
     ['a file in etcd', [...without('etcd'), { name: `${TOP}/etcd/x`, content: elf('amd64') }], /holds no etcd/],
