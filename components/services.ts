@@ -11,7 +11,15 @@ import type { ProfileFile } from '../src/profile/schema.ts';
 import type { LoadedProfile } from '../src/profile/store.ts';
 import type { HostLookups } from '../src/wizard/host-lookups.ts';
 import type { ImportableHosts } from '../src/wizard/import.ts';
-import type { CaFacts, FoundCa, HostAddress, ResolvedNames, WizardContext, WizardDraft } from '../src/wizard/types.ts';
+import type {
+  CaFacts,
+  DownloadCheck,
+  FoundCa,
+  HostAddress,
+  ResolvedNames,
+  WizardContext,
+  WizardDraft,
+} from '../src/wizard/types.ts';
 import type { DoctorServices } from './doctor-services.ts';
 import type { OpenedSnapshot, Operation, Proposal, Upgrades } from './operations.ts';
 
@@ -156,8 +164,8 @@ export interface AppServices {
   loadWizardContext(): Promise<WizardContext>;
   /** Undefined if the file contains no readable certificate. Never rejects. */
   inspectCa(file: string): Promise<CaFacts | undefined>;
-  /** Why a release of etcd cannot be downloaded to this machine; '' if it can. Never rejects. */
-  checkDownload(version: string): Promise<string>;
+  /** Looks for a newer patch of a release of etcd, and checks that this machine can download it. Never rejects. */
+  checkDownload(version: string): Promise<DownloadCheck>;
   /**
    * Checks the CA or Vault of a profile that is not saved yet. The user typed the Vault address, so credentials may
    * be sent there. Never rejects.

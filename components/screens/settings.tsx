@@ -29,7 +29,7 @@ export function Settings({ name, services, prompts, onChange, onBack }: Settings
     loadWizardContext: async () => ({ ...(await services.loadWizardContext()), takenNames: [], fixed: FIXED }),
     // The hosts are known; the plan looks at them.
     probeHost: () => new Promise(() => {}),
-    checkDownload: async () => '',
+    checkDownload: async () => ({ problem: '' }),
   };
   return (
     <Wizard

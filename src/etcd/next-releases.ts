@@ -1,19 +1,10 @@
 /** Releases of etcd to which a cluster can be upgraded next. Pure. */
+import { findReleaseLine, LATEST_RELEASES } from './release-table.ts';
 import { compareVersions, findUpgradeProblem, getMinorVersion } from './versions.ts';
-
-/** The latest patch release of each minor version in November 2026. Later ones can be named, too. */
-export const LATEST_RELEASES: readonly string[] = ['3.4.45', '3.5.36', '3.6.17', '3.7.4'];
-
-/** @returns the latest known patch release of the same minor version */
-export const findNewestPatch = (version: string): string | undefined =>
-  ['3.3.27', ...LATEST_RELEASES].find((each) => getMinorVersion(each) === getMinorVersion(version));
-
-/** Minor versions without further fixes, and the date of their last release (CHANGELOG-3.3, CHANGELOG-3.4). */
-const ENDED: Readonly<Record<string, string>> = { '3.3': '2021-10-15', '3.4': '2026-06-01' };
 
 /** @returns the date since when there are no fixes for a release's minor version, undefined if there are */
 export const findEndOfSupport = (version: string): string | undefined =>
-  ENDED[getMinorVersion(version)] ?? (compareVersions(version, '3.3.0') < 0 ? ENDED['3.3'] : undefined);
+  findReleaseLine(compareVersions(version, '3.3.0') < 0 ? '3.3.0' : version)?.ended;
 
 /**
  * @returns those that etcd's guides allow, the smallest step first, with the latest fixes before older ones. Minor versions that

@@ -192,9 +192,3 @@ export const parseUpstreamVersion = (packageVersion: string): string | undefined
  * patch release; versions that ship etcd 3.6.8 and 3.6.9 still have it.
  */
 export const KUBEADM_MINIMUM = { first: '3.5.11', latest: '3.5.24' } as const;
-
-/**
- * Default version of static pods: above every kubeadm's minimum, and Kubernetes publishes its image (registry.k8s.io/etcd:3.6.16-0
- * is the same as etcd's own).
- */
-export const STATIC_POD_VERSION = '3.6.16';

@@ -53,7 +53,12 @@ export function formatPlan(plan: Plan, { diff = false }: { diff?: boolean } = {}
 }
 
 function formatFinding({ severity, what, why, remedy }: PreflightFinding): string[] {
-  return [`${SEVERITY[severity]}: ${what}`, `  ${why}`, ...remedy.map((line) => `    ${line}`), ''];
+  return [
+    `${SEVERITY[severity]}: ${what}`,
+    ...(why === '' ? [] : [`  ${why}`]),
+    ...remedy.map((line) => `    ${line}`),
+    '',
+  ];
 }
 
 interface Row {

@@ -8,10 +8,12 @@ import { promisify } from 'node:util';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { sha256 } from '../base/sha256.ts';
+import { findNewestPatch } from '../etcd/release-table.ts';
 import { buildChildEnvironment } from '../hosts/local.ts';
 import type { Emit } from '../plan/events.ts';
 import { RELEASES_URL } from '../profile/releases.ts';
 import { download, fetchText, findChecksum, toMirror } from '../replay/archive/download.ts';
+import { findNewestRelease } from '../replay/archive/newest-release.ts';
 
 export interface ReleaseSource {
   /** Holds `vX.Y.Z/etcd-vX.Y.Z-linux-ARCH.tar.gz`, the same for macOS and Windows as `.zip`, and `vX.Y.Z/SHA256SUMS`. */
@@ -19,10 +21,12 @@ export interface ReleaseSource {
   version: string;
 }
 
-export const ETCD_RELEASES: ReleaseSource = {
-  baseUrl: RELEASES_URL,
-  version: '3.5.33',
-};
+const ETCD_RELEASES: ReleaseSource = { baseUrl: RELEASES_URL, version: findNewestPatch('3.5') ?? '' };
+
+/** The newest published patch release of the source's minor version. */
+export async function chooseRelease(signal: AbortSignal, { baseUrl, version } = ETCD_RELEASES): Promise<ReleaseSource> {
+  return { baseUrl, version: await findNewestRelease(version, { baseUrl, environment: process.env, signal }) };
+}
 
 const SYSTEMS: Partial<Record<NodeJS.Platform, string>> = { linux: 'linux', darwin: 'darwin', win32: 'windows' };
 /** Go's names of the processors for which etcd is released; 32-bit ARM is not among them. */

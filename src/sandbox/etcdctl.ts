@@ -5,7 +5,7 @@ import { delimiter, isAbsolute, join } from 'node:path';
 import { unique } from '../base/unique.ts';
 import type { Emit } from '../plan/events.ts';
 import { prepareFolder } from '../state/files.ts';
-import { ETCD_RELEASES, fetchArchive, type ReleaseSource } from './archive.ts';
+import { chooseRelease, fetchArchive, type ReleaseSource } from './archive.ts';
 import { keepProgram } from './keep-program.ts';
 
 export interface FindEtcdctlOptions {
@@ -20,12 +20,13 @@ export interface FindEtcdctlOptions {
 
 /** @returns the folder that holds it; undefined if it is on the PATH. @throws WizardError `install`, `state` */
 export async function findEtcdctl(options: FindEtcdctlOptions): Promise<string | undefined> {
-  const { cacheDir, path, emit, signal, release = ETCD_RELEASES } = options;
+  const { cacheDir, path, emit, signal } = options;
   if ((await findFolder(path.split(delimiter).filter(isAbsolute))) !== undefined) return undefined;
   const store = join(cacheDir, 'etcdctl');
   const kept = await readdir(store).catch(() => []);
   const known = await findFolder(kept.filter((name) => !name.startsWith('.')).map((name) => join(store, name)));
   if (known !== undefined) return known;
+  const release = await chooseRelease(signal, options.release);
   const folder = join(store, `${release.version}-${arch()}`);
   const part = join(store, `.${process.pid}.part`);
   await prepareFolder(part);

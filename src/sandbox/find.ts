@@ -12,7 +12,7 @@ import { compareVersions } from '../etcd/versions.ts';
 import { buildChildEnvironment } from '../hosts/local.ts';
 import type { Emit } from '../plan/events.ts';
 import { prepareFolder } from '../state/files.ts';
-import { ETCD_RELEASES, fetchArchive, type ReleaseSource } from './archive.ts';
+import { chooseRelease, fetchArchive, type ReleaseSource } from './archive.ts';
 import { unpackDebian } from './debian.ts';
 import { keepProgram } from './keep-program.ts';
 
@@ -106,7 +106,7 @@ async function fetchInto(
     const binary =
       source === 'distribution'
         ? await unpackDebian(part, options)
-        : await fetchArchive(part, { ...options, release: options.release ?? ETCD_RELEASES });
+        : await fetchArchive(part, { ...options, release: await chooseRelease(options.signal, options.release) });
     const version = await versionOf(binary);
     if (version === undefined)
       throw new WizardError('install', t`The downloaded etcd does not run on this machine.`, {

@@ -2,6 +2,7 @@
 import { t } from '../base/language.ts';
 import { isObject } from '../base/objects.ts';
 import { readHostAnswers } from './answers-hosts.ts';
+import { findUncheckedDownload } from './automatic-install.ts';
 import type { HostLookups } from './host-lookups.ts';
 import {
   ANSWERABLE_QUESTIONS,
@@ -13,7 +14,16 @@ import {
 import { MULTI_VALUE_KINDS } from './questions/common.ts';
 import { QUESTIONS } from './questions.ts';
 import { getFieldText, getMessage, reduce, startWizard, toDraft } from './reducer.ts';
-import type { CaFacts, Question, QuestionId, QuestionKind, WizardContext, WizardDraft, WizardState } from './types.ts';
+import type {
+  CaFacts,
+  DownloadCheck,
+  Question,
+  QuestionId,
+  QuestionKind,
+  WizardContext,
+  WizardDraft,
+  WizardState,
+} from './types.ts';
 import { listAskedQuestions } from './way.ts';
 
 export interface FilledWizard {
@@ -28,6 +38,7 @@ export interface FilledWizard {
 /** A missing function skips that check. */
 export interface WizardLookups extends Partial<HostLookups> {
   inspectCa?(file: string): Promise<CaFacts | undefined>;
+  checkDownload?(version: string): Promise<DownloadCheck>;
 }
 
 /** Validates each preset answer and uses the default for every other question. */
@@ -44,8 +55,11 @@ export async function fillWizard(
   for (const question of QUESTIONS) {
     if (question.kind === 'review' || !listAskedQuestions(state.answers).includes(question)) continue;
     reached.add(question.id);
-    const before: WizardState = { ...state, current: question.id };
     const answer = given.get(question.id);
+    const download = question.id === 'archives' && answer === undefined && findUncheckedDownload(state.answers);
+    if (download && lookups.checkDownload)
+      state = reduce(state, { type: 'seenDownload', ...(await lookups.checkDownload(download)) });
+    const before: WizardState = { ...state, current: question.id };
     const attempt = answer === undefined ? acceptDefault(before) : await applyAnswer(before, question, answer, lookups);
     warnings.push(...(attempt.warnings ?? []));
     if (attempt.problems.length === 0) {

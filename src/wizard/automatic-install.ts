@@ -5,7 +5,7 @@ import { describeRating } from '../etcd/known-faults.ts';
 import { NEW_CLUSTER_RELEASE, rateForNewCluster } from '../etcd/new-cluster-release.ts';
 import { compareMembers } from '../etcd/versions.ts';
 import { isStaticPod } from './static-pod.ts';
-import type { Answers, Hint } from './types.ts';
+import type { Answers, DownloadCheck, Hint } from './types.ts';
 
 /** Two or three sentences that say why the hosts' packages are not the first choice; undefined if they are, or nothing is known. */
 function findObjection({ hosts = [] }: Answers): string | undefined {
@@ -22,27 +22,41 @@ function findObjection({ hosts = [] }: Answers): string | undefined {
   return versions.length < sources.length ? t`Which etcd the hosts’ package has is not known yet.` : undefined;
 }
 
+/** The newest release for new clusters that is known to be published. */
+export const getOfferedRelease = ({ newestRelease = NEW_CLUSTER_RELEASE }: Answers): string => newestRelease;
+
 /** @returns the release to install instead of the package; undefined if the package is fine, or cannot be avoided */
 export function findBetterRelease(answers: Answers): string | undefined {
   const { install = 'auto', downloadProblem = '' } = answers;
   const isOpen = install === 'auto' && !isStaticPod(answers) && downloadProblem === '';
-  return isOpen && findObjection(answers) !== undefined ? NEW_CLUSTER_RELEASE : undefined;
+  return isOpen && findObjection(answers) !== undefined ? getOfferedRelease(answers) : undefined;
 }
 
-/** The release of which it has to be found out whether it can be downloaded. */
-export const findUncheckedDownload = (answers: Answers): string | undefined =>
-  answers.downloadProblem === undefined ? findBetterRelease(answers) : undefined;
+/** The release to check before it is offered: whether it can be downloaded, and whether it has a newer patch. */
+export function findUncheckedDownload(answers: Answers): string | undefined {
+  if (answers.downloadProblem !== undefined) return undefined;
+  const isToBeNamed = answers.install === 'archive' && answers.archives === undefined && !isStaticPod(answers);
+  return isToBeNamed ? NEW_CLUSTER_RELEASE : findBetterRelease(answers);
+}
+
+/** Adds the result of that check. */
+export const recordDownload = (answers: Answers, { release, problem }: DownloadCheck): Answers => ({
+  ...answers,
+  downloadProblem: problem,
+  newestRelease: release,
+});
 
 /** What "automatic" means for these hosts. */
 export function describeAutomaticInstall(answers: Answers): string {
   const objection = findObjection(answers);
   const { downloadProblem = '' } = answers;
+  const release = getOfferedRelease(answers);
   if (objection === undefined) return t`Use the installed etcd; install the package where there is none.`;
   if (downloadProblem === '')
-    return t`etcd ${NEW_CLUSTER_RELEASE}, downloaded by this computer: hosts need no internet. ${objection}`;
+    return t`etcd ${release}, downloaded by this computer: hosts need no internet. ${objection}`;
   return answers.hosts?.some(({ etcd }) => etcd?.from === 'nowhere')
-    ? t`Nothing fits: etcd ${NEW_CLUSTER_RELEASE} cannot be downloaded. ${downloadProblem} ${objection} Choose an official release, and name an archive that you have.`
-    : t`The package: etcd ${NEW_CLUSTER_RELEASE} cannot be downloaded. ${downloadProblem} ${objection}`;
+    ? t`Nothing fits: etcd ${release} cannot be downloaded. ${downloadProblem} ${objection} Choose an official release, and name an archive that you have.`
+    : t`The package: etcd ${release} cannot be downloaded. ${downloadProblem} ${objection}`;
 }
 
 export function summarizeAutomaticInstall({ install: _chosen, ...answers }: Answers): string | undefined {

@@ -62,6 +62,7 @@ const draftSchema = z.looseObject({
     caHere: z.looseObject({}).optional(),
     caFoundAt: text.optional(),
     downloadProblem: text.optional(),
+    newestRelease: text.optional(),
   }),
   answered: z.array(questionId),
   typed: z.record(text, text),

@@ -1,6 +1,7 @@
 /** The wizard as a pure state machine that all front ends share. */
 
 import { t } from '../base/language.ts';
+import { recordDownload } from './automatic-install.ts';
 import { isPkcs12 } from './file-paths.ts';
 import { changeHosts, clearError } from './host-list.ts';
 import { getProbeKey } from './hosts.ts';
@@ -24,7 +25,7 @@ export function startWizard(context: WizardContext = { takenNames: [] }, draft?:
   const fresh: WizardDraft = { version: 1, answers: {}, answered: [], typed: {}, current: first };
   const { answered, typed, current, editing = false, ...kept } = draft ?? fresh;
   // The CA on this machine, and the way to etcd's releases, are checked again at each start.
-  const { caHere: _then, downloadProblem: _before, ...before } = kept.answers;
+  const { caHere: _then, downloadProblem: _before, newestRelease: _older, ...before } = kept.answers;
   const answers = context.caHere === undefined ? before : { ...before, caHere: context.caHere };
   const known = isAsked(findQuestion(current), answers) ? current : first;
   return { context, answers, answered, typed, current: known, editing, status: 'asking' };
@@ -54,7 +55,7 @@ export function reduce(state: WizardState, action: WizardAction): WizardState {
           }
         : state;
     case 'seenDownload':
-      return { ...state, answers: { ...state.answers, downloadProblem: action.problem } };
+      return { ...state, answers: recordDownload(state.answers, action) };
     default:
       return changeHosts(state, action);
   }

@@ -1,5 +1,5 @@
 import { t } from '../base/language.ts';
-import { STATIC_POD_VERSION } from '../etcd/versions.ts';
+import { STATIC_POD_VERSION } from '../etcd/release-table.ts';
 import { abbreviate } from './hosts.ts';
 import type { Answers } from './types.ts';
 

@@ -90,10 +90,19 @@ export interface Answers {
   caFoundAt?: string;
   /** Why etcd's releases cannot be downloaded here; '' if they can. Absent until that was checked. */
   downloadProblem?: string;
+  /** The newest patch release for new clusters that this check found. */
+  newestRelease?: string;
+}
+
+export interface DownloadCheck {
+  /** The newest published patch release. Absent: the one that was checked. */
+  release?: string;
+  /** Why it cannot be downloaded; '' if it can. */
+  problem: string;
 }
 
 /** Filled in by checks instead of questions. */
-type DiscoveredAnswer = 'caFoundAt' | 'caHere' | 'caSeen' | 'downloadProblem';
+type DiscoveredAnswer = 'caFoundAt' | 'caHere' | 'caSeen' | 'downloadProblem' | 'newestRelease';
 export type QuestionId = Exclude<keyof Answers, DiscoveredAnswer> | 'names' | 'caCheck' | 'review';
 
 /**
@@ -240,7 +249,7 @@ export type WizardAction =
   /** The CA certificate in a file; undefined if it cannot be read. */
   | { type: 'seenCa'; file: string; ca: CaFacts | undefined }
   /** Whether etcd's releases can be downloaded: '' or the reason why not. */
-  | { type: 'seenDownload'; problem: string }
+  | ({ type: 'seenDownload' } & DownloadCheck)
   | { type: 'cancel' };
 
 /** `dnsNames` are separated by spaces or commas, `ssh` is `user@host:port`. */

@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import { Wizard, type WizardProps } from '../../components/screens/wizard/wizard.tsx';
 import type { AppServices, HostProbe } from '../../components/services.ts';
-import type { Answers, QuestionId } from '../../src/wizard/types.ts';
+import type { Answers, DownloadCheck, QuestionId } from '../../src/wizard/types.ts';
 import { draw, KEY } from './draw.tsx';
 import { holdCalls } from './render-hook.tsx';
 import { LAB, wizardAt } from './wizard-at.tsx';
@@ -45,14 +45,23 @@ describe('the end of the wizard', () => {
   });
 
   test('waits for the check of a download that the user has overtaken', async () => {
-    const { calls, call } = holdCalls<[string], string>();
+    const { calls, call } = holdCalls<[string], DownloadCheck>();
     const probeHost = async (): Promise<HostProbe> => ({ ...OK, etcd: { from: 'package', version: '3.4.23' } });
     const { press, onSaved } = open('review', LAB, { probeHost, checkDownload: call });
     await waitFor(() => expect(calls).toHaveLength(1));
     await press(KEY.enter);
     await waitFor(() => expect(calls).toHaveLength(2));
-    calls[1]?.resolve('No route.');
+    calls[1]?.resolve({ problem: 'No route.' });
     await waitFor(() => expect(onSaved.mock.lastCall?.[2].answers.downloadProblem).toBe('No route.'));
+  });
+
+  test('saves the newest patch release that the check has found', async () => {
+    const probeHost = async (): Promise<HostProbe> => ({ ...OK, etcd: { from: 'package', version: '3.4.23' } });
+    const checkDownload = async () => ({ release: '3.6.99', problem: '' });
+    const { press, shows, onSaved } = open('review', LAB, { probeHost, checkDownload });
+    await shows('3.6.99');
+    await press(KEY.enter);
+    await waitFor(() => expect(onSaved.mock.lastCall?.[0].etcd).toMatchObject({ version: '3.6.99' }));
   });
 
   test('shows a draft that cannot be saved', async () => {
@@ -76,7 +85,7 @@ describe('the end of the wizard', () => {
 
 test('the result of a download check is kept in the draft', async () => {
   const probeHost = async (): Promise<HostProbe> => ({ ...OK, etcd: { from: 'nowhere' } });
-  const { services } = open('topology', LAB, { probeHost, checkDownload: async () => 'No route.' });
+  const { services } = open('topology', LAB, { probeHost, checkDownload: async () => ({ problem: 'No route.' }) });
   await waitFor(() => expect(services.drafts.at(-1)).toMatchObject({ answers: { downloadProblem: 'No route.' } }));
 });
 

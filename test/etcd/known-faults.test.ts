@@ -3,7 +3,7 @@ import { renderReleasesTable } from '../../src/etcd/docs.ts';
 import { findKnownFaults, listFaultyReleases, rateRelease } from '../../src/etcd/known-faults.ts';
 import { KNOWN_FAULTS } from '../../src/etcd/known-faults-table.ts';
 import { rateForNewCluster } from '../../src/etcd/new-cluster-release.ts';
-import { LATEST_RELEASES } from '../../src/etcd/next-releases.ts';
+import { LATEST_RELEASES } from '../../src/etcd/release-table.ts';
 
 const idsOf = (version: string, situation = {}): string[] => findKnownFaults(version, situation).map(({ id }) => id);
 
@@ -20,7 +20,7 @@ describe('the table of known faults', () => {
   });
 
   it('names releases that exist, the one with the fault before the one that mends it', () => {
-    const latest = new Map(['3.3.27', ...LATEST_RELEASES].map((each) => [each.slice(0, 3), Number(each.slice(4))]));
+    const latest = new Map(LATEST_RELEASES.map((each) => [each.slice(0, 3), Number(each.slice(4))]));
     for (const { id, affected } of KNOWN_FAULTS)
       for (const [minor, [first, mended = latest.get(minor) ?? -1]] of Object.entries(affected)) {
         expect(first, `${id} ${minor}`).toBeLessThanOrEqual(mended);
@@ -64,7 +64,7 @@ describe('rateRelease', () => {
   });
 
   it.each([
-    ['3.2.1', undefined],
+    ['3.2.1', '3.3.27'],
     ['3.3.27', '3.4.45'],
     ['3.4.45', '3.5.36'],
     ['3.5.16', '3.5.36'],

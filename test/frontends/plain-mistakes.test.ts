@@ -79,7 +79,7 @@ it('leaves the review on a capital Q, and says that the answers are kept', async
 
 it('checks a download once, when the source of etcd is asked for or a draft goes on at the review', async () => {
   const probeHost = async () => ({ lines: [], etcd: { from: 'package' as const, version: '3.4.23' } });
-  const checkDownload = vi.fn(async () => 'No route.');
+  const checkDownload = vi.fn(async () => ({ problem: 'No route.' }));
   const drafts: (WizardDraft | undefined)[] = [];
   const saveDraft = async (draft: WizardDraft | undefined) => void drafts.push(draft);
   const { text } = await walkWizard({ hosts }, { probeHost, checkDownload, saveDraft });

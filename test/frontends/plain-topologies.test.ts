@@ -1,6 +1,6 @@
 /** Topology and consumers in plain-text mode: the exact lines that a user reads and types. */
 import { expect, it } from 'vitest';
-import { STATIC_POD_VERSION } from '../../src/etcd/versions.ts';
+import { STATIC_POD_VERSION } from '../../src/etcd/release-table.ts';
 import { walkWizard } from './scripted.ts';
 
 it('a multi-select question rejects invalid input, explains itself and keeps its answer after "<"', async () => {

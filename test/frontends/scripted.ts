@@ -99,7 +99,7 @@ export const WIZARD: PlainWizardOptions = {
   readHostFile: async () => ({ problem: 'This file cannot be read. It is not there.' }),
   resolveNames: async () => ({}),
   inspectCa: async () => undefined,
-  checkDownload: async () => '',
+  checkDownload: async () => ({ problem: '' }),
   checkCa: async () => [],
 };
 

@@ -1,13 +1,17 @@
 /** What users are told when hosts are to get etcd, or another version of it. */
-import { it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
+import { RELEASE_TABLE } from '../../src/etcd/release-table.ts';
 import { stop, warn } from '../../src/plan/finding.ts';
 import type { ArchiveFact } from '../../src/plan/input.ts';
+import { planCluster } from '../../src/plan/plan.ts';
+import { formatPlan } from '../../src/plan/render.ts';
 import { RELEASES_URL } from '../../src/profile/releases.ts';
 import { healthyWorld, newWorld, on, type World } from './fixtures.ts';
 import { etcd } from './preflight-cases.ts';
 import {
   allowing,
+  build,
   type Change,
   checkScenes,
   created,
@@ -182,6 +186,20 @@ it('a plan says whether members can go to another version', () =>
     },
     'preflight-upgrades.txt',
   ));
+
+it('a plan that chooses a release says when the table of releases is over three months old', () => {
+  const { date } = RELEASE_TABLE;
+  onTestFinished(() => void Object.assign(RELEASE_TABLE, { date }));
+  const listNotes = (tableDate: string, scene: Scenes[string]) => {
+    RELEASE_TABLE.date = tableDate;
+    return formatPlan(planCluster(build(scene).input)).filter((line) => line.includes(tableDate));
+  };
+  // Plans in these tests are made on 21 November 2026.
+  expect(listNotes('2026-08-22', [newWorld])).toEqual([]);
+  expect(listNotes('2026-08-20', [newWorld])).toEqual([expect.stringMatching(/^note: .* Update etcd-wizard/)]);
+  expect(listNotes('2026-08-20', [...archived('3.6.16'), edited(archive('3.6.17'))])).toHaveLength(1);
+  expect(listNotes('2026-08-20', [healthyWorld])).toEqual([]);
+});
 
 const own = { arch: 'arm64', url: `${RELEASES_URL}/v3.6.17/etcd-v3.6.17-linux-arm64.tar.gz` };
 const unrecorded = ({ input }: World) => delete input.state.resolved?.archives;

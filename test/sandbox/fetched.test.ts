@@ -145,7 +145,8 @@ async function show({ programs = {}, cache = {}, isRoot, wanted, isInterrupted, 
   );
   return [
     ...lines,
-    ...asked.map((url) => `GET ${url}`),
+    // Without the search for later patch releases.
+    ...asked.filter((url) => url.startsWith('/v3.5.9/')).map((url) => `GET ${url}`),
     ...kept
       .filter((name) => !(name.slice('cache/'.length) in cache) && !/^cache\/etcd(ctl)?$/.test(name))
       .map((name) => `kept: ${name}, ${readFileSync(at(name), 'utf8').split('"')[1]}`),

@@ -4,11 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, vi } from 'vitest';
 import { forgetKnown } from '../../src/base/secrets/known.ts';
+import { RELEASE_TABLE } from '../../src/etcd/release-table.ts';
 import { REPORT, TEST } from './loopback-only.mjs';
 
 const report = join(tmpdir(), `etcd-wizard-refused-${process.pid}`);
 process.env[REPORT] = report;
 process.env.NODE_OPTIONS = `--import=${new URL('./loopback-only.mjs', import.meta.url)}`;
+// Plans mention an outdated table of releases. Expected texts must not depend on the day on which the tests run.
+RELEASE_TABLE.date = '9999-01-01';
+
 const nameTest = () => {
   const { testPath, currentTestName } = expect.getState();
   process.env[TEST] = [testPath, currentTestName].filter(Boolean).join(': ');

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { rateRelease } from '../../src/etcd/known-faults.ts';
 import { NEW_CLUSTER_RELEASE } from '../../src/etcd/new-cluster-release.ts';
 import type { EtcdSource } from '../../src/etcd/packages.ts';
-import { STATIC_POD_VERSION } from '../../src/etcd/versions.ts';
+import { STATIC_POD_VERSION } from '../../src/etcd/release-table.ts';
 import {
   describeAutomaticInstall,
   findUncheckedDownload,

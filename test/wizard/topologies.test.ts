@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { STATIC_POD_VERSION } from '../../src/etcd/versions.ts';
+import { STATIC_POD_VERSION } from '../../src/etcd/release-table.ts';
 import { listLeafSpecs } from '../../src/plan/leaves.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
 import { checkProfile } from '../../src/profile/read.ts';

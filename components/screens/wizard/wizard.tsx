@@ -4,7 +4,7 @@ import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
-import { findUncheckedDownload } from '../../../src/wizard/automatic-install.ts';
+import { findUncheckedDownload, recordDownload } from '../../../src/wizard/automatic-install.ts';
 import { formatOtherUser, toProfileHost } from '../../../src/wizard/hosts.ts';
 import { getMessage, getQuestion, reduce, startWizard, toDraft } from '../../../src/wizard/reducer.ts';
 import { buildProfile } from '../../../src/wizard/to-profile.ts';
@@ -121,7 +121,7 @@ function WizardQuestions({
   // biome-ignore lint/correctness/useExhaustiveDependencies: every `dispatch` changes the latest state
   useEffect(() => {
     if (download !== undefined)
-      void services.checkDownload(download).then((problem) => dispatch({ type: 'seenDownload', problem }));
+      void services.checkDownload(download).then((check) => dispatch({ type: 'seenDownload', ...check }));
   }, [services, download]);
   const hosts = state.answers.hosts ?? [];
   // A test begins a moment after its host was added or changed.
@@ -257,7 +257,7 @@ const getStep = ({ id, step }: Question): StepName =>
 /** For users who are faster than the check: the plan then names what is installed instead. */
 async function checkDownload(services: AppServices, answers: Answers): Promise<Answers> {
   const version = findUncheckedDownload(answers);
-  return version === undefined ? answers : { ...answers, downloadProblem: await services.checkDownload(version) };
+  return version === undefined ? answers : recordDownload(answers, await services.checkDownload(version));
 }
 
 /** What is typed early must not land in a field that shows it. */

@@ -64,7 +64,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
       return inspectCaFile(io, file);
     },
     checkDownload: async (version) =>
-      (await import('../../replay/archive/download.ts')).findDownloadProblem(version, io.environment, io.signal),
+      (await import('../../replay/archive/newest-release.ts')).checkDownload(version, io),
     doctor: createDoctorServices(io, remembered, () => tried),
     loadDraft: async () => (await drafts()).load(),
     saveDraft: (draft) => {

@@ -35,7 +35,10 @@ const MAX_BYTES = 1_000_000;
 export async function readPresetAnswers(
   io: CommandIo,
   options: NewOptions,
-  services: Pick<DisposableServices, 'loadWizardContext' | 'inspectCa' | 'readHostFile' | 'resolveNames'>,
+  services: Pick<
+    DisposableServices,
+    'loadWizardContext' | 'inspectCa' | 'checkDownload' | 'readHostFile' | 'resolveNames'
+  >,
   mayAsk: boolean,
 ): Promise<FilledWizard> {
   const file = options.answers === undefined ? undefined : await readAnswersFile(io, options.answers);

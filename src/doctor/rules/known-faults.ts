@@ -5,7 +5,7 @@ import { unique } from '../../base/unique.ts';
 import { isAffected, type KnownFault, listFaultyReleases } from '../../etcd/known-faults.ts';
 import { MESSAGE_FAULTS, type MessageFault } from '../../etcd/known-faults-messages.ts';
 import { KNOWN_FAULTS } from '../../etcd/known-faults-table.ts';
-import { findNewestPatch } from '../../etcd/next-releases.ts';
+import { findNewestPatch } from '../../etcd/release-table.ts';
 import { compareVersions, getMinorVersion } from '../../etcd/versions.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { quoteLine } from '../observe.ts';

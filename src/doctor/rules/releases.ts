@@ -4,7 +4,7 @@ import { t } from '../../base/language.ts';
 import { findNearestName } from '../../base/nearest.ts';
 import { unique } from '../../base/unique.ts';
 import { isKnownFlag } from '../../etcd/known-flags.ts';
-import { findNewestPatch, LATEST_RELEASES } from '../../etcd/next-releases.ts';
+import { findNewestPatch, LATEST_RELEASES } from '../../etcd/release-table.ts';
 import { toFlagOfVariable } from '../../etcd/setting.ts';
 import { BEFORE_NEXT, compareVersions, findFlagProblem, getMinorVersion } from '../../etcd/versions.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
@@ -206,7 +206,6 @@ export const detectFlagOfOtherRelease: Rule = inText((evidence) => {
 
 const REFUSED =
   /(?:flag provided but not defined: |unknown flag: )-{1,2}(?<flag>[a-z][\w-]{2,80})|["']-{1,2}(?<quoted>[a-z][\w-]{2,80})(?:=[^"']{0,200})?["'] is not a valid flag/;
-const RELEASES = ['3.3.27', ...LATEST_RELEASES];
 
 /** Flags of etcd 0.4, which 3.0 removed. */
 const OF_OLD: Readonly<Record<string, string>> = {
@@ -229,15 +228,15 @@ const INSTEAD: Readonly<Record<string, string>> = {
 function explainFlag(flag: string, release: string | undefined): string | undefined {
   const successor = OF_OLD[flag];
   if (successor !== undefined) return t`etcd 3.0 removed --${flag}. Use --${successor}, whose values are whole URLs.`;
-  const having = RELEASES.filter((each) => isKnownFlag(flag, each)).map(getMinorVersion);
+  const having = LATEST_RELEASES.filter((each) => isKnownFlag(flag, each)).map(getMinorVersion);
   const [first, last = first] = [having[0], having.at(-1)];
   if (first === undefined || last === undefined) {
     const nearest = findNearestName(flag, MEANT_VARIABLES.map(toFlagOfVariable));
     return nearest && t`No release of etcd has --${flag}. Write --${nearest}, if that was meant.`;
   }
-  if (having.length === RELEASES.length)
+  if (having.length === LATEST_RELEASES.length)
     return t`Every release since 2.0 has --${flag}. So another program starts here, or a much older etcd: see where it is, and which one.`;
-  const lacking = RELEASES.filter((each) => !isKnownFlag(flag, each));
+  const lacking = LATEST_RELEASES.filter((each) => !isKnownFlag(flag, each));
   const without = release !== undefined && !isKnownFlag(flag, release) ? release : lacking.at(-1);
   const problem = without === undefined ? undefined : findFlagProblem(flag, without);
   if (INSTEAD[flag] === undefined && problem?.includes(flag) === false) return `--${flag}: ${problem}.`;

@@ -45,7 +45,7 @@ export async function plainWizard(prompter: Prompter, options: PlainWizardOption
     const isDue = step?.id === 'install' || step?.id === 'review';
     const download = isDue ? findUncheckedDownload(state.answers) : undefined;
     if (download !== undefined)
-      state = reduce(state, { type: 'seenDownload', problem: await options.checkDownload(download) });
+      state = reduce(state, { type: 'seenDownload', ...(await options.checkDownload(download)) });
     // After an error or an added host the question is still visible.
     const again: boolean = state !== before && state.current === before?.current;
     before = state;

@@ -5,12 +5,15 @@ import { dirname, resolve } from 'node:path';
 import type { Upgrades } from '../../../components/operations.ts';
 import { t } from '../../base/language.ts';
 import { rateRelease } from '../../etcd/known-faults.ts';
-import { findOldest, LATEST_RELEASES, listNextReleases } from '../../etcd/next-releases.ts';
+import { findOldest, listNextReleases } from '../../etcd/next-releases.ts';
 import { parseReleaseName } from '../../etcd/release.ts';
-import { getMinorVersion } from '../../etcd/versions.ts';
+import { LATEST_RELEASES } from '../../etcd/release-table.ts';
+import { compareMembers, compareVersions, getMinorVersion } from '../../etcd/versions.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { getArchiveSource } from '../../plan/archive.ts';
+import { RELEASES_URL } from '../../profile/releases.ts';
 import { openProfile } from '../../profile/store.ts';
+import { findNewestRelease } from '../../replay/archive/newest-release.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { expandHome } from '../../state/paths.ts';
 import { buildRequest } from './run.ts';
@@ -25,7 +28,8 @@ export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrade
   await buildRequest(io, loaded, name, { to: present });
   if (present === undefined) {
     const { resolved } = await new ClusterState(io.paths.state, loaded.profile.name).read();
-    const next = listNextReleases(findOldest(resolved?.versions) ?? LATEST_RELEASES.at(-1) ?? '');
+    const oldest = findOldest(resolved?.versions);
+    const next = oldest === undefined ? [] : listNextReleases(oldest, await listPublished(io, oldest));
     return { releases: next.map((value) => ({ value, text: value })) };
   }
   const places = archives.flatMap(({ path, arch }) =>
@@ -34,7 +38,8 @@ export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrade
   // Each kind of processor needs its archive.
   const local = await Promise.all(places.map(listLocalReleases));
   const known = local.length === 0 ? undefined : local.reduce((both, each) => both.filter((one) => each.includes(one)));
-  const next = listNextReleases(present, known);
+  const isOfficial = archives.every(({ url }) => url?.startsWith(`${RELEASES_URL}/`));
+  const next = listNextReleases(present, isOfficial ? await listPublished(io, present) : known);
   const sound = next.filter((each) => rateRelease(each).isRecommended);
   return {
     present,
@@ -48,6 +53,14 @@ export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrade
     }),
     folder: places[0]?.folder,
   };
+}
+
+/** The newest published patch release of the present minor version and of the next one. */
+function listPublished(io: CommandIo, present: string): Promise<string[]> {
+  const reachable = LATEST_RELEASES.filter(
+    (each) => compareVersions(each, getMinorVersion(present)) >= 0 && compareMembers([present, each]) !== 'too-far',
+  );
+  return Promise.all(reachable.map((each) => findNewestRelease(each, io)));
 }
 
 /** Versions whose archive for this processor is in the folder. */

@@ -61,7 +61,7 @@ import {
 import { checkOpenrcLayout, checkYamlFlags } from './openrc.ts';
 import { checkPackageRelease } from './package-release.ts';
 import { checkPeerSources } from './peer-source.ts';
-import { checkRelease } from './release.ts';
+import { checkRelease, checkReleaseTable } from './release.ts';
 import { checkFlags, checkInstallation, checkVersions } from './software.ts';
 
 /** Embedded members are processes of the current user: they change nothing of this machine, and may run beside any other etcd. */
@@ -106,6 +106,7 @@ const CHECKS: readonly Check[] = [
   checkArchives,
   checkUpgrades,
   checkRelease,
+  onHosts(checkReleaseTable),
   checkKubelet,
   checkVersions,
   checkPlainClients,

@@ -3,10 +3,11 @@
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { describeRating, findKnownFaults, rateRelease } from '../../etcd/known-faults.ts';
+import { isReleaseTableOutdated, RELEASE_TABLE } from '../../etcd/release-table.ts';
 import { findUpgradeProblem } from '../../etcd/versions.ts';
 import { hasLimitedClients } from '../../profile/client-access.ts';
 import { getPresentVersion } from '../archive-actions.ts';
-import { warn } from '../finding.ts';
+import { note, warn } from '../finding.ts';
 import type { Check } from './check.ts';
 
 /** Only of archives: which package or image there is, others decide. */
@@ -33,6 +34,20 @@ export const checkRelease: Check = ({ input, hosts }) => {
       })
     );
   });
+};
+
+/** Only where the plan chooses a release: on a cluster that stays as it is, the note would repeat with every run. */
+export const checkReleaseTable: Check = ({ input, hosts, state }) => {
+  const choosesRelease =
+    state === 'new' || hosts.some((view) => view.needsPackage || view.upgradesPackage || view.archive?.needsSwitch);
+  return (
+    choosesRelease &&
+    isReleaseTableOutdated(input.now) &&
+    note('release-table-outdated', [], {
+      what: t`The list of etcd releases and their known bugs dates from ${RELEASE_TABLE.date}. Update etcd-wizard for current advice.`,
+      why: '',
+    })
+  );
 };
 
 /** With this fault, "member update" lists a learner as a voting member, and etcd never gives it its vote. */

@@ -1,6 +1,5 @@
 import { t } from '../../base/language.ts';
-import { NEW_CLUSTER_RELEASE } from '../../etcd/new-cluster-release.ts';
-import { STATIC_POD_VERSION } from '../../etcd/versions.ts';
+import { STATIC_POD_VERSION } from '../../etcd/release-table.ts';
 import {
   describeNeededArchives,
   findArchiveVersion,
@@ -10,7 +9,12 @@ import {
   parseArchives,
   validateArchives,
 } from '../archives.ts';
-import { describeAutomaticInstall, findBetterRelease, summarizeAutomaticInstall } from '../automatic-install.ts';
+import {
+  describeAutomaticInstall,
+  findBetterRelease,
+  getOfferedRelease,
+  summarizeAutomaticInstall,
+} from '../automatic-install.ts';
 import { isStaticPod, normalizeVersion, validateEtcdVersion } from '../static-pod.ts';
 import type { ArchiveAnswer, QuestionEntry } from '../types.ts';
 
@@ -78,7 +82,7 @@ export const INSTALL: readonly QuestionEntry[] = [
     validate: validateArchives,
     parse: (text) => ({ archives: parseArchives(text) }),
     format: ({ archives }) => formatArchives(archives),
-    default: () => NEW_CLUSTER_RELEASE,
+    default: getOfferedRelease,
     toProfile: ({ archives = [] }) => ({
       etcd: {
         version: findArchiveVersion(archives),

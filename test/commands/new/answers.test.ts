@@ -2,7 +2,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { NEW_CLUSTER_RELEASE } from '../../../src/etcd/new-cluster-release.ts';
 import { ANSWERABLE_QUESTIONS, toFlagName } from '../../../src/wizard/preset-answers.ts';
+import { startMirror } from '../../replay/archive/mirror.ts';
 import { Home } from '../command.ts';
 
 const home = new Home();
@@ -39,6 +41,13 @@ clients: [root, k3s]
 });
 
 describe('new --save-only', () => {
+  it('records the newest published patch release if no release is named', async () => {
+    const next = NEW_CLUSTER_RELEASE.replace(/\d+$/, (patch) => String(Number(patch) + 1));
+    const args = ['new', '--answers', 'lab.yaml', '--save-only', '--install', 'archive'];
+    await home.run(args, { env: await startMirror([NEW_CLUSTER_RELEASE, next]), withoutTranscript: true });
+    expect(await readFile(saved('lab'), 'utf8')).toContain(next);
+  });
+
   it('saves a valid profile from YAML answers, in which flags override the file', async () => {
     const args = ['new', '--answers', 'lab.yaml', '--save-only', '--validity-days', '90', '--install', 'present'];
     const made = await home.run(args);

@@ -1,17 +1,21 @@
 /** What the app offers before an upgrade. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { listUpgrades } from '../../../src/operations/upgrade/releases.ts';
 import { ProfileStore } from '../../../src/profile/store.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { Home } from '../../commands/command.ts';
+import { startMirror } from '../../replay/archive/mirror.ts';
 
 const home = new Home();
 const environment = { HOME: home.path };
-const io = { environment, paths: controllerPaths(environment) } as Partial<CommandIo> as CommandIo;
+const { signal } = new AbortController();
+const io = { environment, signal, paths: controllerPaths(environment) } as Partial<CommandIo> as CommandIo;
+
+beforeEach(async () => void Object.assign(environment, await startMirror([])));
 
 async function offer(name: string, etcd: Record<string, unknown>, versions?: Record<string, string>) {
   const hosts = [{ name: 'pi1', address: '10.0.11.1' }];
@@ -52,6 +56,13 @@ it('says which of etcd’s own releases bring the next minor version', async () 
     present: '3.5.33',
     folder: undefined,
     releases: ['3.5.36   fixes only (recommended)', '3.6.17   the next minor version'],
+  });
+});
+
+it('offers patch releases that were published after this version of the wizard', async () => {
+  Object.assign(environment, await startMirror(['3.5.37', '3.6.18', '3.6.19', '3.7.5']));
+  expect(await offer('official', { install: 'archive', version: '3.5.36' })).toMatchObject({
+    releases: ['3.5.37   fixes only (recommended)', '3.6.19   the next minor version'],
   });
 });
 

@@ -1,0 +1,60 @@
+/** Looks for patch releases of etcd that were published after this version of the wizard. */
+import { getMinorVersion } from '../../etcd/versions.ts';
+import { RELEASES_URL } from '../../profile/releases.ts';
+import { fetchText, findDownloadProblem, toMirror } from './download.ts';
+
+interface LookupOptions {
+  /** May name a mirror. */
+  environment: Parameters<typeof toMirror>[1];
+  signal: AbortSignal;
+  /** Default: etcd's own releases. */
+  baseUrl?: string;
+}
+
+/** Patch numbers that are requested at once, so that a withdrawn release does not end the search. */
+const LOOKAHEAD = 4;
+const TIMEOUT_MS = 5_000;
+
+/**
+ * Requests the checksum files of the following patch numbers. Unlike GitHub's API, that has no rate limit, works with a mirror, and
+ * shows that the archives were published. Never rejects.
+ * @returns the newest patch release of the same minor version; `known` if there is no later one, or no answer
+ */
+export async function findNewestRelease(known: string, options: LookupOptions): Promise<string> {
+  const signal = AbortSignal.any([options.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+  let newest = known;
+  for (;;) {
+    const patch = Number(newest.split('.')[2]);
+    const later = Array.from({ length: LOOKAHEAD }, (_, index) => `${getMinorVersion(known)}.${patch + index + 1}`);
+    const published = await Promise.all(later.map((version) => isPublished(version, { ...options, signal })));
+    const found = later[published.lastIndexOf(true)];
+    if (found === undefined) return newest;
+    newest = found;
+  }
+}
+
+async function isPublished(
+  version: string,
+  { environment, signal, baseUrl = RELEASES_URL }: LookupOptions,
+): Promise<boolean> {
+  try {
+    const sums = await fetchText(toMirror(`${baseUrl}/v${version}/SHA256SUMS`, environment), { signal });
+    // Some servers answer every request with a web page.
+    return sums.split('\n').some((line) => /^[0-9a-f]{64} /i.test(line) && line.includes(`etcd-v${version}-linux-`));
+  } catch {
+    // The known release is the fallback, and its download reports what is wrong with the network or the mirror.
+    return false;
+  }
+}
+
+/** Finds the release to download instead of `known`, and why it cannot be downloaded ('' if it can). Never rejects. */
+export async function checkDownload(
+  known: string,
+  options: Omit<LookupOptions, 'baseUrl'>,
+): Promise<{ release: string; problem: string }> {
+  const [release, problem] = await Promise.all([
+    findNewestRelease(known, options),
+    findDownloadProblem(known, options.environment, options.signal),
+  ]);
+  return { release, problem: release === known ? problem : '' };
+}
