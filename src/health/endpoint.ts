@@ -22,8 +22,12 @@ const readPresent = (answer: Message): PresentKey | undefined => {
 type EtcdStatus = StatusFields & { errors: string[] };
 
 const ALARMS: Readonly<Record<number, string>> = { 1: 'NOSPACE', 2: 'CORRUPT' };
+/** gRPC status code. */
+const UNAVAILABLE = '14';
 /** For work on the whole database, which may be gigabytes on an SD card. */
 const LONG = { timeoutMs: 60 * 60_000 };
+/** For changes that are not safe to repeat. ./change.ts reads the state before it sends them again. */
+const ONCE = { isSentOnce: true };
 /** etcd takes values of 1.5 MB, unless its settings allow more. */
 const MAX_VALUE = { maxBytes: 1 << 24 };
 
@@ -96,22 +100,22 @@ export class EndpointClient extends GrpcConnection {
 
   /** The new member has no vote until it is promoted. @throws EndpointError */
   addLearner(peerUrls: readonly string[]): Promise<void> {
-    return this.#call('Cluster/MemberAdd', { 1: peerUrls, 2: true });
+    return this.#call('Cluster/MemberAdd', { 1: peerUrls, 2: true }, undefined, ONCE);
   }
 
   /** @param id decimal @throws EndpointError */
   removeMember(id: string): Promise<void> {
-    return this.#call('Cluster/MemberRemove', { 1: BigInt(id) });
+    return this.#call('Cluster/MemberRemove', { 1: BigInt(id) }, undefined, ONCE);
   }
 
   /** Gives a learner its vote. @param id decimal @throws EndpointError */
   promoteMember(id: string): Promise<void> {
-    return this.#call('Cluster/MemberPromote', { 1: BigInt(id) });
+    return this.#call('Cluster/MemberPromote', { 1: BigInt(id) }, undefined, ONCE);
   }
 
   /** Only the leader can do it. @param id of the next leader, decimal @throws EndpointError */
   moveLeader(id: string): Promise<void> {
-    return this.#call('Maintenance/MoveLeader', { 1: BigInt(id) });
+    return this.#call('Maintenance/MoveLeader', { 1: BigInt(id) }, undefined, ONCE);
   }
 
   /** Whether etcd's own users and roles are on. Only from 3.5 on etcd says so; a login tells it in all versions. @throws EndpointError */
@@ -121,13 +125,16 @@ export class EndpointClient extends GrpcConnection {
       return true;
     } catch (error) {
       if (!(error instanceof EndpointError) || error.stage !== 'etcd') throw error;
-      return !/authentication is not enabled/.test(error.message);
+      if (/authentication is not enabled/.test(error.message)) return false;
+      // A timeout or an election says nothing about the users.
+      if (error.code === UNAVAILABLE) throw error;
+      return true;
     }
   }
 
   /** A call of etcd's user management (./users.ts). @throws EndpointError */
-  askAuth(method: string, request: Buffer): Promise<Message> {
-    return this.call(`/etcdserverpb.Auth/${method}`, request).then((answer) => new Message(answer));
+  askAuth(method: string, request: Buffer, isSentOnce = false): Promise<Message> {
+    return this.call(`/etcdserverpb.Auth/${method}`, request, { isSentOnce }).then((answer) => new Message(answer));
   }
 
   /** Alarms of all members. @throws EndpointError */
@@ -174,7 +181,7 @@ export class EndpointClient extends GrpcConnection {
 
   /** Writes this member's database anew, without unused space. It answers nothing else meanwhile. @throws EndpointError */
   defragment(): Promise<void> {
-    return this.#call('Maintenance/Defragment', {}, undefined, LONG);
+    return this.#call('Maintenance/Defragment', {}, undefined, { ...LONG, ...ONCE });
   }
 
   /**
@@ -207,9 +214,11 @@ export class EndpointClient extends GrpcConnection {
     return this.#call('Lease/LeaseGrant', { 1: BigInt(seconds) }, (answer) => answer.id(2));
   }
 
-  /** Deletes the lease and all its keys. @throws EndpointError */
-  revokeLease(lease: string): Promise<void> {
-    return this.#call('Lease/LeaseRevoke', { 1: BigInt(lease) });
+  /** Deletes the lease and all its keys. Succeeds if it is gone already, so it is safe to repeat. @throws EndpointError */
+  async revokeLease(lease: string): Promise<void> {
+    await this.#call('Lease/LeaseRevoke', { 1: BigInt(lease) }).catch((thrown: unknown) => {
+      if (!(thrown instanceof EndpointError && /lease not found/.test(thrown.message))) throw thrown;
+    });
   }
 
   /** A linearizable read: succeeds only if the member has a quorum. @throws EndpointError */

@@ -74,6 +74,8 @@ function readEnd({ rstCode }: ClientHttp2Stream, headers: Headers): unknown {
 export interface ExchangeLimits {
   timeoutMs: number;
   maxBytes?: number | undefined;
+  /** Never sent again after a lost connection: the first request may have been applied. */
+  isSentOnce?: boolean;
 }
 
 /** @throws EndpointError where etcd refused, else an error with the code of what broke the connection */

@@ -88,7 +88,7 @@ export class GrpcConnection {
       if (this.#isClosed) throw httpFailure({ code: 'ECONNRESET' }, this.#address.host);
       this.#opening = this.#connect(this.#opening);
       const connection = await this.#opening;
-      const mayRepeat = !isRepeated && (this.#address.secure || connection.hasAnswered);
+      const mayRepeat = !isRepeated && !limits.isSentOnce && (this.#address.secure || connection.hasAnswered);
       try {
         return await exchange(connection, new URL(path, this.url), message, {
           timeoutMs: this.#timeouts.request,

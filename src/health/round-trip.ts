@@ -2,6 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { t } from '../base/language.ts';
+import { retryChange } from './change.ts';
 import { EndpointError } from './failure.ts';
 import { check, formatEndpointError, recordResult, type VerificationRun } from './verification-run.ts';
 import { firstOf } from './wait.ts';
@@ -12,6 +13,9 @@ export const PROOF_PREFIX = 'etcd-wizard/proof/';
 const LEASE_SECONDS = 60;
 
 const subject = <What extends 'read' | 'write'>(to: string, what: What) => ({ from: 'controller', to, what });
+
+/** One election may swallow a request; a member that loses two fails the check. Not abortable, so that the keys are always removed. */
+const retryOnce = <T>(attempt: () => Promise<T>): Promise<T> => retryChange(attempt, { retryMs: 0 });
 
 export async function readThroughEach(run: VerificationRun): Promise<void> {
   const absent = `${PROOF_PREFIX}${randomBytes(12).toString('hex')}`;
@@ -24,7 +28,7 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
   const prefix = `${PROOF_PREFIX}${randomBytes(12).toString('hex')}/`;
   let lease: string;
   try {
-    lease = await firstOf(run.links, ({ client }) => client.grantLease(LEASE_SECONDS));
+    lease = await retryOnce(() => firstOf(run.links, ({ client }) => client.grantLease(LEASE_SECONDS)));
   } catch (thrown) {
     run.problems.push(t`Nothing could be written: ${formatEndpointError(thrown)}.`);
     return;
@@ -33,13 +37,15 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
     await Promise.all(
       run.links.map(async ({ endpoint: { name }, client }) => {
         const value = randomBytes(12).toString('hex');
-        const isWritten = await check(run, subject(name, 'write'), async () => {
-          await client.put(`${prefix}${name}`, value, lease);
-          if ((await client.get(`${prefix}${name}`)) !== value)
+        const key = `${prefix}${name}`;
+        const write = async () => {
+          await client.put(key, value, lease);
+          if ((await client.get(key)) !== value)
             throw new EndpointError('etcd', 'etcd', t`what was written was not what was read`);
-          if ((await client.delete(`${prefix}${name}`)) !== 1)
+          if ((await client.delete(key)) !== 1)
             throw new EndpointError('etcd', 'etcd', t`what was written could not be deleted`);
-        });
+        };
+        const isWritten = await check(run, subject(name, 'write'), () => retryOnce(write));
         if (isWritten) recordResult(run, { ...subject(name, 'read'), outcome: 'ok' });
       }),
     );
@@ -51,8 +57,12 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
 /** With the lease all its keys go, also those whose deletion above was cut off. */
 async function removeKeys(run: VerificationRun, prefix: string, lease: string): Promise<void> {
   try {
-    await firstOf(run.links, ({ client }) => client.revokeLease(lease));
-    const left = await firstOf(run.links, ({ client }) => client.count(prefix));
+    const left = await retryOnce(() =>
+      firstOf(run.links, async ({ client }) => {
+        await client.revokeLease(lease);
+        return client.count(prefix);
+      }),
+    );
     if (left > 0) run.problems.push(t`${left} keys of the proof are left below ${prefix}.`);
   } catch (thrown) {
     run.problems.push(

@@ -36,7 +36,7 @@ export async function readUsers(client: EndpointClient): Promise<EtcdUsers> {
 
 /** @throws EndpointError */
 export async function changeUsers(client: EndpointClient, { method, request }: UserStep, password?: string) {
-  await client.askAuth(method, encode(password === undefined ? request : { ...request, 2: password }));
+  await client.askAuth(method, encode(password === undefined ? request : { ...request, 2: password }), true);
 }
 
 /** Whether etcd has a user that a replay made, under another password. While users are off it cannot be compared. @throws EndpointError */

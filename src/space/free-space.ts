@@ -4,11 +4,11 @@
 import { WizardError } from '../base/errors.ts';
 import { formatBytes } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { unlessAborted } from '../base/parallel.ts';
+import { changeCluster, transferLeadership, UnknownOutcomeError } from '../health/change.ts';
+import type { EndpointClient } from '../health/endpoint.ts';
 import { EndpointError } from '../health/failure.ts';
-import type { Link } from '../health/link.ts';
 import type { ClusterHealth, MemberHealth } from '../health/types.ts';
-import { askWithQuorum, type ClusterTarget, sampleCluster, waitForQuorum, withLinks } from '../health/wait.ts';
+import { askWithQuorum, type ClusterTarget, sampleCluster, waitForQuorum } from '../health/wait.ts';
 import type { Emit } from '../plan/events.ts';
 import type { Interaction } from '../plan/interaction.ts';
 import type { Action, Plan } from '../plan/types.ts';
@@ -112,7 +112,7 @@ class SpaceWork {
     const [compaction] = actions.filter(({ id }) => id === 'compact');
     if (compaction)
       await performAction(compaction, this.#run, () =>
-        this.#ask(compaction.host, ({ client }) => this.#compact(client)),
+        this.#change(compaction.host, (client) => this.#compact(client)),
       );
     const waiting = actions.filter(({ id }) => id.startsWith('defragment:'));
     while (waiting.length > 0) {
@@ -132,13 +132,13 @@ class SpaceWork {
     const { host } = action;
     await performAction(action, this.#run, async () => {
       // Each member deletes former values in its own time.
-      await this.#ask(host, ({ client }) => this.#compact(client));
+      await this.#change(host, (client) => this.#compact(client));
       const health = await this.#awaitMembers(ELECTION_MS);
       const member = health.members.find(({ name }) => name === host);
       if (member === undefined || !mayPay(health, member)) return t`too little would become free`;
       if (health.leader === host) await this.#handOver(member, health);
       await this.#awaitMembers(ELECTION_MS);
-      await this.#ask(host, ({ client }) => client.defragment());
+      await this.#rewrite(member);
       const after = (await this.#awaitMembers(RETURN_MS)).members.find(({ name }) => name === host);
       const bytes = { before: member.sample.dbBytes ?? 0, after: after?.sample.dbBytes ?? 0 };
       emit({ type: 'defragmented', host, ...bytes });
@@ -146,22 +146,34 @@ class SpaceWork {
     });
   }
 
+  /** A member whose answer was lost carries on, and serves again when it is done. Its size then shows the result. */
+  async #rewrite({ name, sample: { dbBytes: before = 0 } }: MemberHealth): Promise<void> {
+    let sent = 0;
+    const rewrite = async (client: EndpointClient) => {
+      if (sent > 0 && (await client.status()).dbBytes < before) return;
+      // The defragmentation itself may be what ends the member, for lack of memory for example.
+      if (sent === 2) throw new EndpointError('etcd', 'etcd', t`the defragmentation was cut off twice`);
+      sent += 1;
+      await client.defragment();
+    };
+    await this.#change(name, rewrite, RETURN_MS);
+  }
+
   /** Leases are renewed by the leader only: those of Patroni would end while it does not answer. */
-  async #handOver({ name }: MemberHealth, { members }: ClusterHealth): Promise<void> {
-    const successor = members.find(({ role }) => role === 'follower')?.sample.memberId;
-    // If it fails, the member stays leader, which is slower but safe.
-    if (successor) await this.#ask(name, ({ client }) => client.moveLeader(successor).catch(() => undefined));
+  async #handOver({ sample: { memberId: from } }: MemberHealth, { members }: ClusterHealth): Promise<void> {
+    const to = members.find(({ role }) => role === 'follower')?.sample.memberId;
+    if (from && to) await transferLeadership(this.#target, { from, to }, this.#run.signal);
   }
 
   async #clearAlarm({ host }: Action): Promise<undefined> {
     const { members } = await this.#awaitMembers(ELECTION_MS);
-    await this.#ask(host, async ({ client }) => {
+    await this.#change(host, async (client) => {
       for (const { memberId, kind } of await client.alarms())
         if (kind === 'NOSPACE') await client.clearNoSpace(memberId);
     });
     // Each member checks its own database, and raises the alarm again if that is full. A lease needs space, too.
     for (const { name } of members.filter(({ role }) => role !== 'learner'))
-      await this.#ask(name, async ({ client }) => client.revokeLease(await client.grantLease(LEASE_SECONDS))).catch(
+      await this.#change(name, async (client) => client.revokeLease(await client.grantLease(LEASE_SECONDS))).catch(
         (thrown: unknown) => {
           throw /space exceeded/.test(String(thrown)) ? this.#createFullError(name) : thrown;
         },
@@ -183,7 +195,7 @@ class SpaceWork {
     });
   }
 
-  async #compact(client: Link['client']): Promise<undefined> {
+  async #compact(client: EndpointClient): Promise<undefined> {
     if (this.#revision > 0) await client.compact(this.#revision);
     return undefined;
   }
@@ -194,28 +206,27 @@ class SpaceWork {
     return waitForQuorum(this.#target, { emit, signal, timeoutMs });
   }
 
-  /** Sends a request to one member, by the route that leads to it. @throws WizardError `remote` */
-  async #ask<T>(name: string, ask: (link: Link) => Promise<T>): Promise<T> {
-    const members = this.#target.members.filter((each) => each.name === name);
-    return withLinks({ ...this.#target, members }, async ([link]) => {
-      if (link === undefined) throw new RangeError(`no member ${name}`);
-      await link.sample();
-      try {
-        return await unlessAborted(ask(link), this.#run.signal);
-      } catch (thrown) {
-        if (!(thrown instanceof EndpointError)) throw thrown;
-        throw new WizardError('remote', t`${name} did not do it: ${thrown.message}.`, {
-          host: name,
-          partial: true,
-          next: [
-            t`See how the cluster is, then run this again:`,
-            this.#target.commands.health,
-            this.#target.commands.again,
-          ],
-          cause: thrown,
-        });
-      }
-    });
+  /** Makes a change through one member. @throws WizardError `remote` */
+  async #change<T>(name: string, attempt: (client: EndpointClient) => Promise<T>, retryMs?: number): Promise<T> {
+    const { emit, signal } = this.#run;
+    const { members, commands } = this.#target;
+    const target = { ...this.#target, members: members.filter((each) => each.name === name) };
+    const onRetry = (reason: string) => emit({ type: 'waiting', host: name, reason });
+    try {
+      return await changeCluster(target, attempt, { signal, retryMs, onRetry });
+    } catch (thrown) {
+      if (!(thrown instanceof EndpointError)) throw thrown;
+      const what =
+        thrown instanceof UnknownOutcomeError
+          ? t`${name} did not confirm the change: ${thrown.message}.`
+          : t`${name} did not do it: ${thrown.message}.`;
+      throw new WizardError('remote', what, {
+        host: name,
+        partial: true,
+        next: [t`See how the cluster is, then run this again:`, commands.health, commands.again],
+        cause: thrown,
+      });
+    }
   }
 }
 

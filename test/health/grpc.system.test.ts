@@ -62,7 +62,7 @@ describe.each(versions.filter((version) => binaries.get(version) !== ''))('Endpo
     await client.revokeLease(lease);
     expect(await client.count('')).toBe(1);
     expect(await client.delete('one/b')).toBe(1);
-    await expect(client.revokeLease(lease)).rejects.toThrow(/lease not found/);
+    await expect(client.revokeLease(lease)).resolves.toBeUndefined();
     expect(await client.alarms()).toEqual([]);
     const { members } = await client.members();
     expect(members.map(({ name }) => name).sort()).toEqual(['m1', 'm2', 'm3']);

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Result } from '../setup/process.ts';
 import { actionsOf, expectNamed, runUntil } from './interruption.ts';
 import { Lab } from './lab.ts';
+import { dropAddresses } from './network.ts';
 import { expectComesBack } from './reboot.ts';
 import { askEtcd, whileWriting as whileWritingIn } from './while-writing.ts';
 
@@ -54,11 +55,13 @@ describe('members of a running cluster', () => {
     await expectWell(['pi1', 'pi2', 'pi3']);
   }, 300_000);
 
-  it('replaces a host that is off by another one', async () => {
-    await lab.host(1).kill();
+  // etcd 3.4 applies the removal at once, but answers only after its streams to the silent peer have timed out.
+  it('replaces a host that has just lost its link by another one', async () => {
+    await dropAddresses(lab.host(1).ns, lab.host(1));
     const replaced = await whileWriting(() =>
       member('replace', 'homelab', 'pi2', '--name', 'pi4', '--address', '10.77.0.14'),
     );
+    await lab.host(1).kill();
     expect(replaced, replaced.stdout + replaced.stderr).toMatchObject({ code: 0 });
     await expectWell(['pi1', 'pi4', 'pi3']);
     const profile = await lab.run(['profile', 'show', 'homelab']);

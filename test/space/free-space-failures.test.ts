@@ -29,6 +29,18 @@ it.each(['compact', 'defragment', 'alarm', 'leaseGrant'])('names the member that
   });
 });
 
+it('reads the size back instead of repeating a defragmentation whose answer was lost', async () => {
+  let sent = 0;
+  const result = await free({
+    status: () => ({ ...STATUS, 3: sent ? 2n ** 20n : 2n ** 30n, 9: 2n ** 20n }),
+    defragment: () => {
+      sent += 1;
+      return 'request timed out';
+    },
+  });
+  expect({ sent, ...result }).toMatchObject({ sent: 1, summary: ['m1: 1.0 GiB before, 1 MiB now.'] });
+});
+
 it('reports a cluster that loses its quorum while the plan is made', async () => {
   await expect(free({ range: (request) => (request.number(9) === 1 ? 'no leader' : {}) })).rejects.toMatchObject({
     code: 'quorum',

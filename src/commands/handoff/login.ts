@@ -3,7 +3,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { listMembers } from '../../etcd/members.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import type { EndpointClient } from '../../health/endpoint.ts';
+import { changeCluster } from '../../health/change.ts';
 import { EndpointError } from '../../health/failure.ts';
 import { changePassword, hasOtherPassword } from '../../health/users.ts';
 import { askWithQuorum } from '../../health/wait.ts';
@@ -20,14 +20,16 @@ export async function findOtherLogin(
   const access = await readMemberAccess(profile, state);
   if (access === undefined) return undefined;
   const password = await state.clients.readPassword(user);
-  const ask = <T>(question: (client: EndpointClient) => Promise<T>) =>
-    askWithQuorum({ members: listMembers(profile), ...access }, question);
+  const target = { members: listMembers(profile), ...access };
   try {
-    if (!(await ask((client) => hasOtherPassword(client, user, password)))) return undefined;
+    if (!(await askWithQuorum(target, (client) => hasOtherPassword(client, user, password)))) return undefined;
   } catch (thrown) {
     if (!(thrown instanceof EndpointError)) throw thrown;
     io.err(cleanLine(t`Whether etcd’s user ${user} has this password is not known: ${thrown.message}`));
     return undefined;
   }
-  return { user, change: () => ask((client) => changePassword(client, user, password)) };
+  return {
+    user,
+    change: () => changeCluster(target, (client) => changePassword(client, user, password), { signal: io.signal }),
+  };
 }

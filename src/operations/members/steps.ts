@@ -2,7 +2,8 @@
 
 import { t } from '../../base/language.ts';
 import { findListed } from '../../etcd/members.ts';
-import { sampleCluster, withLinks } from '../../health/wait.ts';
+import { transferLeadership } from '../../health/change.ts';
+import { sampleCluster } from '../../health/wait.ts';
 import { OLD_ADDRESSES_FILE } from '../../plan/questions.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import { getTransport } from '../../replay/apply/context.ts';
@@ -13,8 +14,13 @@ import type { ApplyContext, Operation } from '../../replay/options.ts';
 
 async function removeMember(context: ApplyContext, action: ActionOf<'member-remove'>): Promise<void> {
   if (action.clientUrl !== undefined) await handLeadershipOver(context, action, action.clientUrl);
-  await changeMembership(context, action, t`${action.host} could not be taken out of the cluster.`, (client) =>
-    client.removeMember(action.memberId),
+  await changeMembership(
+    context,
+    action,
+    t`${action.host} could not be taken out of the cluster.`,
+    async (client, members) => {
+      if (members.some(({ id }) => id === action.memberId)) await client.removeMember(action.memberId);
+    },
   );
 }
 
@@ -30,22 +36,22 @@ async function handLeadershipOver(
     ({ role, sample }) => role === 'follower' && sample.quorumRead && sample.leaderId === memberId,
   )?.sample.memberId;
   if (follower === undefined) return;
-  await withLinks({ ...target, members: [{ name: host, clientUrl }] }, async ([leader]) => {
-    await leader?.sample();
-    // If it fails, the others elect a leader.
-    await leader?.client.moveLeader(follower).catch(() => undefined);
-  });
+  const leader = { ...target, members: [{ name: host, clientUrl }] };
+  await transferLeadership(leader, { from: memberId, to: follower }, context.signal);
 }
 
 const addMember = (context: ApplyContext, action: ActionOf<'member-add'>): Promise<void> =>
-  changeMembership(context, action, t`${action.host} could not be announced to the cluster.`, (client) =>
-    client.addLearner([action.peerUrl]),
+  changeMembership(
+    context,
+    action,
+    t`${action.host} could not be announced to the cluster.`,
+    async (client, members) => {
+      if (!members.some(({ peerUrls }) => peerUrls.includes(action.peerUrl))) await client.addLearner([action.peerUrl]);
+    },
   );
 
-/** A learner that an interrupted run has promoted already is left alone. */
 const promoteMember = (context: ApplyContext, action: ActionOf<'member-promote'>): Promise<void> =>
-  changeMembership(context, action, t`${action.host} did not get its vote.`, async (client) => {
-    const { members } = await client.members();
+  changeMembership(context, action, t`${action.host} did not get its vote.`, async (client, members) => {
     const learner = findListed(members, { name: action.host, peerUrl: action.peerUrl });
     if (learner?.isLearner) await client.promoteMember(learner.id);
   });

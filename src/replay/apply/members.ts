@@ -2,11 +2,10 @@
 
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { pause } from '../../base/parallel.ts';
-import { findListed } from '../../etcd/members.ts';
+import { type EtcdMember, findListed } from '../../etcd/members.ts';
+import { changeCluster, UnknownOutcomeError } from '../../health/change.ts';
 import type { EndpointClient } from '../../health/endpoint.ts';
 import { EndpointError } from '../../health/failure.ts';
-import { askWithQuorum } from '../../health/wait.ts';
 import { cannotMoveLearner } from '../../plan/preflight/release.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
@@ -14,54 +13,52 @@ import { getHealthTarget } from './start.ts';
 
 type MemberAction = ActionOf<'member-update' | 'member-add' | 'member-remove' | 'member-promote'>;
 
-/**
- * Refusals that end by themselves: members count as connected only after 5 s (etcd's HealthInterval), and a learner is promoted when
- * it has nine tenths of the leader's log (server/etcdserver/server.go).
- */
-const TEMPORARY = /unhealthy cluster|not enough started members|in sync with leader|too many learner/;
-const PAUSE_MS = 1000;
-const CONNECTED_MS = 30_000;
 /** A learner on a Pi may have gigabytes to copy. */
 const CAUGHT_UP_MS = 30 * 60_000;
 
-/** @throws WizardError `quorum` */
+/** @param change sends what the member list still lacks; it may run several times @throws WizardError `quorum` */
 export async function changeMembership(
   context: ApplyContext,
   { host, kind, commands }: MemberAction,
   what: string,
-  ask: (client: EndpointClient) => Promise<void>,
+  change: (client: EndpointClient, members: readonly EtcdMember[]) => Promise<void>,
 ): Promise<void> {
   context.touched.add(host);
-  const target = await getHealthTarget(context);
-  const until = performance.now() + (kind === 'member-promote' ? CAUGHT_UP_MS : CONNECTED_MS);
-  let reported = '';
-  for (;;) {
-    try {
-      return await askWithQuorum(target, ask);
-    } catch (thrown) {
-      if (!(thrown instanceof EndpointError)) throw thrown;
-      if (!TEMPORARY.test(thrown.message) || performance.now() > until)
-        throw new WizardError('quorum', what, {
-          host,
-          step: kind.replace('-', ' '),
-          why: `${thrown.message}.`,
-          next: [t`To try it manually:`, ...commands],
-          cause: thrown,
-        });
-      if (reported !== thrown.message) context.emit({ type: 'waiting', host, reason: thrown.message });
-      reported = thrown.message;
-    }
-    await pause(PAUSE_MS, context.signal);
+  try {
+    await changeCluster(
+      await getHealthTarget(context),
+      async (client) => change(client, (await client.members()).members),
+      {
+        signal: context.signal,
+        ...(kind === 'member-promote' && { retryMs: CAUGHT_UP_MS }),
+        onRetry: (reason) => context.emit({ type: 'waiting', host, reason }),
+      },
+    );
+  } catch (thrown) {
+    if (!(thrown instanceof EndpointError)) throw thrown;
+    const details = { host, step: kind.replace('-', ' '), why: `${thrown.message}.`, cause: thrown };
+    throw thrown instanceof UnknownOutcomeError
+      ? new WizardError('quorum', t`etcd did not confirm the membership change for ${host}.`, {
+          ...details,
+          next: adviseAfterUnknownOutcome(context),
+        })
+      : new WizardError('quorum', what, { ...details, next: [t`To try it manually:`, ...commands] });
   }
 }
+
+/** Manual commands would repeat the change blindly; the same run reads the state first. */
+export const adviseAfterUnknownOutcome = ({ profileArg, operation }: ApplyContext): string[] => [
+  t`Check the cluster, then run the command again. It continues from the current state:`,
+  `etcd-wizard health ${profileArg}`,
+  operation.command ?? `etcd-wizard replay ${profileArg}`,
+];
 
 export const updateMember = (context: ApplyContext, action: ActionOf<'member-update'>): Promise<void> =>
   changeMembership(
     context,
     action,
     t`The peer URL of ${action.host} could not be changed in the cluster.`,
-    async (client) => {
-      const { members } = await client.members();
+    async (client, members) => {
       const listed = members.find(({ id }) => id === action.memberId) ?? findListed(members, { name: action.host });
       if (listed === undefined) throw new EndpointError('etcd', 'etcd', t`the cluster has no member ${action.host}`);
       // The plan refuses it, too, if it knew the member list.

@@ -2,12 +2,14 @@
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { isManaged, listStepsBack, listUserSteps, switchOff } from '../../etcd/users.ts';
+import { changeCluster, UnknownOutcomeError } from '../../health/change.ts';
+import type { EndpointClient } from '../../health/endpoint.ts';
 import { EndpointError } from '../../health/failure.ts';
 import { changeUsers, readUsers } from '../../health/users.ts';
-import { askWithQuorum } from '../../health/wait.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import { listWantedUsers } from '../../plan/users.ts';
 import type { ApplyContext } from '../options.ts';
+import { adviseAfterUnknownOutcome } from './members.ts';
 import { getHealthTarget } from './start.ts';
 
 /** Compares again: an interrupted run may have done a part, and a restored snapshot has brought others. @throws WizardError */
@@ -15,30 +17,37 @@ export async function setUsers(context: ApplyContext, { host, commands, pauses }
   const { profile, state, operation } = context;
   context.touched.add(host);
   const wanted = listWantedUsers(profile);
+  const change = async (client: EndpointClient) => {
+    const isOn = await client.usesAuth();
+    if (pauses) {
+      if (isOn) await changeUsers(client, switchOff());
+      return;
+    }
+    const present = await readUsers(client);
+    const steps = wanted
+      ? listUserSteps(wanted, present, { isOn, removes: operation.allowed.off === undefined })
+      : isManaged(present)
+        ? listStepsBack(present)
+        : [];
+    for (const step of steps)
+      await changeUsers(client, step, step.passwordOf && (await state.clients.readPassword(step.passwordOf)));
+  };
   try {
-    await askWithQuorum(await getHealthTarget(context), async (client) => {
-      const isOn = await client.usesAuth();
-      if (pauses) {
-        if (isOn) await changeUsers(client, switchOff());
-        return;
-      }
-      const present = await readUsers(client);
-      const steps = wanted
-        ? listUserSteps(wanted, present, { isOn, removes: operation.allowed.off === undefined })
-        : isManaged(present)
-          ? listStepsBack(present)
-          : [];
-      for (const step of steps)
-        await changeUsers(client, step, step.passwordOf && (await state.clients.readPassword(step.passwordOf)));
+    await changeCluster(await getHealthTarget(context), change, {
+      signal: context.signal,
+      onRetry: (reason) => context.emit({ type: 'waiting', host, reason }),
     });
   } catch (thrown) {
     if (!(thrown instanceof EndpointError)) throw thrown;
-    throw new WizardError('remote', t`etcd’s own users could not be changed.`, {
-      host,
-      step: 'users',
-      why: `${thrown.message}.`,
-      next: [t`To try it manually:`, ...commands],
-      cause: thrown,
-    });
+    const details = { host, step: 'users', why: `${thrown.message}.`, cause: thrown };
+    throw thrown instanceof UnknownOutcomeError
+      ? new WizardError('remote', t`etcd did not confirm the change to its users.`, {
+          ...details,
+          next: adviseAfterUnknownOutcome(context),
+        })
+      : new WizardError('remote', t`etcd’s own users could not be changed.`, {
+          ...details,
+          next: [t`To try it manually:`, ...commands],
+        });
   }
 }

@@ -77,7 +77,7 @@ describe('a change of membership', () => {
     let passedMs = 0;
     vi.spyOn(performance, 'now').mockImplementation(() => now() + passedMs);
     const { error, requests } = await promote(Array(5).fill(BEHIND), () => {
-      passedMs += 16 * 60_000;
+      passedMs += 31 * 60_000;
     });
     expect(error).toMatchObject({ code: 'quorum', why: expect.stringContaining('in sync') });
     expect(requests).toBe(2);
