@@ -8,6 +8,7 @@ import { parseFacts } from './facts-parse.ts';
 import { prepareTls } from './prepare.ts';
 import { BOOT, frameScript, scriptThenInput } from './scripts/boot.ts';
 import { FACTS_AS_ROOT_SCRIPT, FACTS_SCRIPT } from './scripts/facts.ts';
+import { withFixedPath } from './scripts/path.ts';
 import type { ExecResult, Transport } from './transport.ts';
 
 /** The script takes about a second, on slow hosts a few. Its name lookups give up after ten. */
@@ -64,7 +65,7 @@ export async function inspectHost(
   prepareTls();
   const first = await transport.exec(FACTS_AS_ROOT_SCRIPT, {
     ...options,
-    args: [frameScript(FACTS_SCRIPT), mode, BOOT],
+    args: [frameScript(FACTS_SCRIPT), mode, BOOT, withFixedPath(BOOT)],
     onLine,
   });
   const text = first.stdout.toString();

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { WizardError } from '../base/errors.ts';
 import type { Privilege } from '../base/facts.ts';
 import { t } from '../base/language.ts';
+import { quoteAll } from '../base/quote.ts';
 import { isWindows } from '../base/system.ts';
 import { type RunningCommand, runCommand } from './command.ts';
 import { dialDirectly } from './dial.ts';
@@ -44,7 +45,10 @@ export function createLocalTransport(host: string): Transport {
           why: t`The wizard was not started by root, and sudo does not work without a password here.`,
           next: [t`Run the same command with sudo.`],
         });
-      const line = buildCommandLine(script, args, privileged ? transport.privilege : undefined);
+      const line =
+        privileged && transport.privilege !== 'root'
+          ? buildCommandLine(script, args, transport.privilege)
+          : buildOwnCommandLine(script, args);
       return runCommand(host, options, async () => start(line));
     },
     dial: dialDirectly,
@@ -52,6 +56,10 @@ export function createLocalTransport(host: string): Transport {
   };
   return transport;
 }
+
+/** Without a change of account the script keeps the PATH that started this program. Debian leaves the sbin folders out of it. */
+const buildOwnCommandLine = (script: string, args: readonly string[] = []): string =>
+  `PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; exec ${quoteAll(['sh', '-c', script, 'sh', ...args])}`;
 
 /** There is no prompt for a password here. */
 async function probe(host: string, { signal, timeoutMs }: ExecOptions): Promise<Privilege> {

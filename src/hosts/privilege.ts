@@ -5,11 +5,12 @@ import { WizardError } from '../base/errors.ts';
 import type { Privilege } from '../base/facts.ts';
 import { t } from '../base/language.ts';
 import { quote, quoteAll } from '../base/quote.ts';
+import { withFixedPath } from './scripts/path.ts';
 import { getRootAccessCommand } from './service-commands.ts';
 
-/** `sh -c SCRIPT sh ARGS…` as one command line, under sudo or doas if given. */
+/** `sh -c SCRIPT sh ARGS…` as one command line with a fixed PATH, under sudo or doas if given. */
 export function buildCommandLine(script: string, args: readonly string[] = [], privilege?: Privilege): string {
-  const command = ['sh', '-c', script, 'sh', ...args];
+  const command = ['sh', '-c', withFixedPath(script), 'sh', ...args];
   return `exec ${quoteAll([...(PREFIXES[privilege ?? 'none'] ?? []), ...command])}`;
 }
 

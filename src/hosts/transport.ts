@@ -44,7 +44,7 @@ export interface Transport {
   /** What starts the host's services; set by the facts script. */
   init?: InitSystem;
   /**
-   * Runs a constant POSIX sh script as `sh -c SCRIPT sh ARGS…`.
+   * Runs a constant POSIX sh script as `sh -c SCRIPT sh ARGS…`. Over SSH and under sudo it has a fixed PATH.
    * @throws WizardError `timeout`, `connect`, `privilege` (sudo refused), `interrupted`; a non-zero exit is a result, not an error.
    */
   exec(script: string, options?: ExecOptions): Promise<ExecResult>;

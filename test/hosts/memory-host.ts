@@ -8,6 +8,7 @@ import { extract } from 'tar-stream';
 import type { FactRecord } from '../../src/hosts/facts-lines.ts';
 import { PROBE_SCRIPT } from '../../src/hosts/privilege.ts';
 import { LOCK_SCRIPT } from '../../src/hosts/scripts/lock.ts';
+import { withFixedPath } from '../../src/hosts/scripts/path.ts';
 import { PUT_SCRIPT } from '../../src/hosts/scripts/put.ts';
 import { readPublicKey } from '../../src/pki/private-key.ts';
 
@@ -185,7 +186,8 @@ function readRequest(command: string, input: Buffer): Request {
   const words = (command.match(/(?:'[^']*'|\\'|[^\s'\\]+)+/g) ?? []).map((word) =>
     word.replace(/'([^']*)'|\\'/g, (_, inner?: string) => inner ?? "'"),
   );
-  const [script = '', , ...given] = words.slice(words.indexOf('-c') + 1);
+  const [whole = '', , ...given] = words.slice(words.indexOf('-c') + 1);
+  const script = whole.replace(withFixedPath(''), '');
   // Locked runs name the lock first.
   const args = given[0] === '/run/etcd-wizard.lock' ? given.slice(2) : given;
   if (!script.includes('read -r n; s=$(dd ')) return { script, args, input };

@@ -7,8 +7,8 @@ import { afterEach, beforeEach } from 'vitest';
 
 export interface Shell {
   name: string;
-  /** Puts the shell (and its tools) in front of PATH; the result undoes it. */
-  use(): () => void;
+  /** Puts the shell (and its tools) in front of PATH; the result undoes it. `keepsPath`: for scripts that need more than BusyBox. */
+  use(options?: { keepsPath?: boolean }): () => void;
 }
 
 /** A folder to be put in front of PATH. */
@@ -31,12 +31,12 @@ function which(name: string): string | undefined {
 }
 
 /** A folder of one program named sh; removed when it is no longer used. */
-function withBin(fill: (folder: string) => void, alone = false): () => () => void {
-  return () => {
+function withBin(fill: (folder: string) => void, alone = false): Shell['use'] {
+  return ({ keepsPath } = {}) => {
     const folder = temporary();
     mkdirSync(folder, { recursive: true });
     fill(folder);
-    const undo = prependPath(folder, alone);
+    const undo = prependPath(folder, alone && !keepsPath);
     return () => {
       undo();
       rmSync(folder, { recursive: true });

@@ -1,9 +1,10 @@
 /** Passwords and root's rights, with users of our own: an sshd in a private mount namespace, where sudo and PAM are the real ones. */
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openTransport, openTransports } from '../../src/hosts/connect.ts';
+import { gatherFacts } from '../../src/hosts/facts.ts';
 import { AcceptedSecrets } from '../../src/hosts/prompter.ts';
 import type { ConnectQuestions } from '../../src/hosts/transport.ts';
 import { MISSING_USERS, type Sshd, startSshd } from './sshd.ts';
@@ -99,6 +100,19 @@ describe.skipIf(MISSING_USERS !== undefined)('an SSH transport for an ordinary u
       'payload',
     );
     expect(host.privilege).toBe('sudo');
+    await host.close();
+  });
+
+  test('finds etcd on the PATH of root’s login, but runs nothing else from there', async () => {
+    const programs = mkdtempSync(join(world.folder, 'programs-'));
+    writeFileSync(join(programs, 'etcd'), '#!/bin/sh\necho "etcd Version: 3.5.$(id -u)"\n', { mode: 0o755 });
+    for (const name of ['uname', 'stat'])
+      writeFileSync(join(programs, name), `#!/bin/sh\n: >${programs}/ran\n`, { mode: 0o755 });
+    const sshd = await startSshd(world.folder, { config: [`SetEnv SHLVL=5 PATH=${programs}:/usr/bin:/bin`] });
+    const host = await login('root', {}, sshd);
+    expect((await gatherFacts(host, {})).etcd).toMatchObject({ path: join(programs, 'etcd'), version: '3.5.65534' });
+    await host.exec('stat /', { privileged: true });
+    expect(existsSync(join(programs, 'ran'))).toBe(false);
     await host.close();
   });
 

@@ -12,26 +12,26 @@ import { ADDRESSES, MEMORY_CGROUP, SD_CARDS, SOURCES, TIME_SERVICE } from './fac
 import { NAME_LOOKUPS } from './facts-names.ts';
 import { PACKAGE_MANAGER, PACKAGE_OF_ETCD } from './facts-package.ts';
 import { LAST_RELEASE, LOCK_PATH } from './lock.ts';
+import { LOCATE } from './path.ts';
 import { ASK_PROGRAM } from './programs.ts';
 import { AS_OWNER, HIDDEN, MAY_READ, PLACED, SHELL_HELPERS } from './shell-helpers.ts';
 import { STARTS_AT_BOOT } from './starts-at-boot.ts';
 
 /**
- * $1 is FACTS_SCRIPT as BOOT takes it, $2 `plain` to keep the current privileges, $3 BOOT. The clock comes first, since its arrival is
- * timed.
+ * $1 is FACTS_SCRIPT as BOOT takes it, $2 `plain` to keep the current privileges, $3 BOOT, $4 BOOT for sudo and doas, which replace the
+ * PATH. The clock comes first, since its arrival is timed.
  */
 export const FACTS_AS_ROOT_SCRIPT = `
-PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-export PATH
 printf '\\n@etcd-wizard-clock %s\\n' "$(date +%s%N)"
-look=$1 boot=$3
+look=$1 boot=$3 elevated_boot=$4
 questions=$(cat)
 id=$(LC_ALL=C id)
 # look HOW COMMAND...: runs FACTS_SCRIPT under that command. Its report leaves in one piece, since every line would be an SSH packet.
 look() {
   printf '\\n@etcd-wizard-look %s %s\\n' "$1" "$id"
   shift
-  report=$(printf '%s\\n%s\\n' "$look" "$questions" | "$@" sh -c "$boot")
+  [ $# -eq 0 ] && loader=$boot || loader=$elevated_boot
+  report=$(printf '%s\\n%s\\n' "$look" "$questions" | "$@" sh -c "$loader")
   set -- $?
   printf '%s\\n' "$report"
   return "$1"
@@ -53,14 +53,8 @@ fi 2>/dev/null
 look $how
 `;
 
-/** Exits with 42. */
-export const FACTS_SCRIPT = `${SHELL_HELPERS}${LAST_RELEASE}${HIDDEN}${MAY_READ}${PLACED}${AS_OWNER}${ASK_PROGRAM}${STARTS_AT_BOOT}
-set -f
-
-printf '@etcd-wizard-facts\\n'
-# The kinds are the names of FactQuestions' fields.
-while IFS=$TAB read -r kind value && [ "$kind" != end ]; do eval "asked_$kind=\\$asked_$kind\\$NL\\$value"; done
-exec </dev/null
+/** Finds the values of each field of FactQuestions in `asked_FIELD`, one a line. */
+const REPORT = `exec </dev/null
 while read -r key uid rest && [ "$key" != Uid: ]; do :; done </proc/self/status
 # First: a run that ends after this may have changed what follows.
 [ -e ${LOCK_PATH} ] || say released "$(last_release ${LOCK_PATH})"
@@ -242,8 +236,8 @@ ${TEXTS}
 
 # --- etcd and its package: large programs, which run in parallel with the name lookups
 ${PACKAGE_MANAGER}
-etcd=$(command -v etcd) etcdctl= named=
-[ -z "$asked_etcdctl" ] || etcdctl=$(command -v etcdctl)
+etcd=$(locate etcd) etcdctl= named=
+[ -z "$asked_etcdctl" ] || etcdctl=$(locate etcdctl)
 IFS=$NL
 for path in $asked_programs; do
   [ -f "$path" ] && [ -x "$path" ] || continue
@@ -266,9 +260,23 @@ ${PACKAGE_OF_ETCD}
 )
 [ -z "$etcd" ] || say etcd "$etcd"
 [ -z "$etcdctl" ] || say etcdctl "$etcdctl"
-! has etcdutl || say etcdutl there
-kubelet=$(command -v kubelet) && say kubelet "$kubelet"
+! locate etcdutl >/dev/null || say etcdutl there
+kubelet=$(locate kubelet) && say kubelet "$kubelet"
 printf '%s\\n' "$answers"
 say end ''
 exit 42
 `;
+
+const KINDS = [...new Set(REPORT.match(/(?<=\basked_)\w+/g))];
+
+/** Exits with 42. */
+export const FACTS_SCRIPT = `${SHELL_HELPERS}${LOCATE}${LAST_RELEASE}${HIDDEN}${MAY_READ}${PLACED}${AS_OWNER}${ASK_PROGRAM}${STARTS_AT_BOOT}
+set -f
+
+printf '@etcd-wizard-facts\\n'
+while IFS=$TAB read -r kind value && [ "$kind" != end ]; do
+  case $kind in
+${KINDS.map((kind) => `    ${kind}) asked_${kind}=$asked_${kind}$NL$value ;;`).join('\n')}
+  esac
+done
+${REPORT}`;

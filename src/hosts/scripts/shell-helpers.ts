@@ -2,8 +2,6 @@
 export const SHELL_HELPERS = `
 umask 077
 LC_ALL=C; export LC_ALL
-PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-export PATH
 TAB='\t'
 NL='
 '

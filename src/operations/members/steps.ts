@@ -67,8 +67,7 @@ export const MEMBER_STEPS: Operation['steps'] = {
  * each peer `OLD,PRESENT`. While the host has its old address, it dials its peers from that one, which its certificate has. The kernel
  * removes the address after an hour, and with it the routes that use it. A failure leaves nothing behind.
  */
-const SCRIPT = `PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
-file=$1 device=$2 own=$3 source=$4
+const SCRIPT = `file=$1 device=$2 own=$3 source=$4
 shift 4
 case $source in *:*) bits=128 flags=nodad ;; *) bits=32 flags= ;; esac
 restore() {

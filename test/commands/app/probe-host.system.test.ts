@@ -67,7 +67,9 @@ describe.skipIf(MISSING !== undefined)('probeHost against a real sshd', () => {
     script('date', `exec /bin/date -d '${shift}' "$@"`);
     script('chronyc', `echo 'Leap status     : ${status}'`);
     const chronyd = spawn(join(programs, 'chronyd'), ['60']);
-    const host = await startSshd(world.folder, { config: [`SetEnv SHLVL=5 PATH=${programs}:/usr/sbin:/usr/bin:/bin`] });
+    // Scripts ignore the login's PATH, so the fakes go into their own.
+    script('login', `exec sh -c "$(printf %s "$SSH_ORIGINAL_COMMAND" | sed 's| PATH=/| PATH=${programs}:/|g')"`);
+    const host = await startSshd(world.folder, { config: [`ForceCommand ${programs}/login`] });
     const found = await probe(host.port).finally(() => chronyd.kill());
     expect(found.state === 'ok' && found.warnings.map(({ text }) => text)).toContainEqual(
       expect.stringMatching(warning),

@@ -84,7 +84,7 @@ function secretsOf(output: string): string[] {
 describe.each(shells())('the doctor’s file script under $name', ({ use }) => {
   let undo: () => void;
   beforeEach(() => {
-    undo = use();
+    undo = use({ keepsPath: true });
   });
   afterEach(() => undo());
 

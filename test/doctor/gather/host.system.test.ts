@@ -67,7 +67,7 @@ describe.skipIf(etcd === undefined)('gatherHost with a configuration file', () =
   it.each(shells().filter(({ name }) => !name.startsWith('bash')))(
     'reports settings, data directory and log of etcd under $name',
     async ({ use }) => {
-      const undo = use();
+      const undo = use({ keepsPath: true });
       try {
         const look = await gatherHost(createLocalTransport('m'), { name: 'm', clientUrl: url }, { signal: NEVER });
         expect(look.member).toMatchObject({
