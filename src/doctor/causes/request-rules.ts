@@ -255,7 +255,7 @@ export const REQUEST_RULES: readonly LineRule[] = [
     { title: t`The user root needs the role root before authentication can be switched on` },
   ),
   asksSurely(
-    /but the Host header was unrecognized/,
+    /but the Host header was unrecognized|to prevent DNS rebinding attacks/,
     t`Without TLS, etcd answers only requests for the host names of --host-whitelist: add the name there, or use TLS.`,
   ),
   asks(

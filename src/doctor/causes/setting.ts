@@ -102,6 +102,10 @@ export const SETTING = createStopCauses('setting', [
           when: hasNoFileError,
         },
       ),
+      likely(/failed to get (?:peer|client) self-signed certs|could not get certs/, {
+        summary: t`etcd on HOST cannot create the certificates for --auto-tls in its data directory. Give it certificates from a CA instead.`,
+        when: hasNoFileError,
+      }),
       likely(
         /(?:error verifying|failed to verify) flags(?:,|:| \S{1,20}:) (?!invalid value|error unmarshal|'[^']{1,200}' is not a valid flag)(?<why>.{1,400}?)\.?(?: See |$)/,
         { summary: t`etcd on HOST does not accept its settings: $1.` },
