@@ -1,0 +1,72 @@
+/** `doctor --json` still prints the ids with which the releases answered correctly (docs/doctor.md, "Finding ids"). */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { CATALOGUE } from '../../src/doctor/catalogue.ts';
+import { diagnose } from '../../src/doctor/diagnose.ts';
+import { withReleasedIds } from '../../src/doctor/released-ids.ts';
+import { Home } from '../commands/command.ts';
+import { broken } from '../doctor/rules/break.ts';
+import { FAULTS } from '../doctor/rules/faults.ts';
+import '../doctor/rules/faults-files.ts';
+import '../doctor/rules/faults-cluster.ts';
+import '../doctor/rules/faults-members.ts';
+import '../doctor/rules/faults-container.ts';
+import '../doctor/rules/faults-host.ts';
+import { CERTIFICATES, FILES } from '../doctor/rules/pairs-files.ts';
+import { ANSWERS, HOSTS, MEMBERSHIP, NAMES, SETTINGS, UNITS } from '../doctor/rules/pairs-members.ts';
+
+type Report = Record<'findings' | 'harmless', { id: string; certainty: string; variant?: string }[]>;
+
+const home = new Home();
+
+const CLUSTERS = [
+  ...FAULTS,
+  ...[CERTIFICATES, FILES, ANSWERS, HOSTS, MEMBERSHIP, NAMES, SETTINGS, UNITS]
+    .flat()
+    .map(([, title, change, shape]) => ({ title, break: change, shape })),
+];
+
+async function explain(input: string): Promise<Report> {
+  const { stdout } = await home.run(['doctor', '--explain', '-', '--json'], { input, withoutTranscript: true });
+  return JSON.parse(stdout);
+}
+
+async function inspect(title: string): Promise<Report> {
+  const cluster = CLUSTERS.find((each) => each.title === title);
+  if (cluster === undefined) throw new Error(`No fault is called "${title}". If it was renamed, rename it here, too.`);
+  return withReleasedIds(diagnose(await broken(cluster.break, { name: 'self-made', ...cluster.shape }), CATALOGUE));
+}
+
+const ROWS = readFileSync(new URL('finding-ids.txt', import.meta.url), 'utf8')
+  .split(/\r?\n/)
+  .filter((row) => row !== '' && !row.startsWith('#'));
+
+it.each(ROWS)('keeps the released ids: %s', async (row) => {
+  const columns = row.split(' | ');
+  const answers = columns.slice(0, 3).flatMap((ids) => (ids === '-' ? [] : [ids.split(' ')]));
+  const input = columns.slice(3).join(' | ');
+  const { findings, harmless } = input.startsWith('fault: ')
+    ? await inspect(input.slice('fault: '.length))
+    : await explain(input.replaceAll(' ⏎ ', '\n'));
+  const printed = [...findings.filter(({ certainty }) => certainty !== 'possible'), ...harmless];
+  expect(printed.map(({ id }) => id)).toEqual(expect.arrayContaining(answers.flat()));
+  expect(answers.map(([first]) => first)).toContain(printed[0]?.id);
+});
+
+it('reports a finer cause as a variant of the earlier id, and repeats it under its own id', async () => {
+  const refusal = (from: string) =>
+    `embed: rejected connection from "${from}:51874" (error "x509: certificate is valid for 10.0.0.11, not ${from}", ServerName "")`;
+  const { findings } = await explain(['10.0.0.12', '10.0.0.13'].map(refusal).join('\n'));
+  expect(findings).toMatchObject([
+    { id: 'peer-source-not-in-san', variant: 'certificate-of-other-member' },
+    { id: 'certificate-of-other-member', aliasOf: 'peer-source-not-in-san' },
+  ]);
+});
+
+it('repeats a merged cause only under the id that fits its evidence', async () => {
+  const { findings } = await explain('etcdserver: user name is empty');
+  expect(findings).toMatchObject([
+    { id: 'auth-permission-denied' },
+    { id: 'auth-no-user', aliasOf: 'auth-permission-denied' },
+  ]);
+});
