@@ -160,7 +160,7 @@ export const FILE = inFamily('file', [
     ),
     leadsTo: ['file-missing', 'file-unreadable'],
     words: [
-      t`Restore the list. If "etcd-wizard certs revoke" created it, a replay restores it.`,
+      t`Put the list back. If "etcd-wizard certs revoke" created it, a replay does that for you.`,
       t`Remove the setting only as a last resort: etcd then accepts every revoked certificate again.`,
     ],
     commands: ['openssl crl -in {file} -noout -text'],
