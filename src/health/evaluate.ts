@@ -62,7 +62,13 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
     daysLeft: days.length > 0 ? Math.min(...days) : undefined,
     ...(forecast && { fullInDays: forecast.days }),
     members,
-    release: rateOldest(members, votes.total, options),
+    // Advice for another upgrade would compete with the command that finishes what was started.
+    ...(options.unfinished?.length
+      ? {
+          unfinished: options.unfinished,
+          release: rateOldest(members, votes.total, { ...options, upgradeTo: undefined }),
+        }
+      : { release: rateOldest(members, votes.total, options) }),
     ...((options.snapshots?.lastAt ?? options.notices?.lastAt ?? options.drilledAt) !== undefined && {
       lastWorked: {
         snapshot: options.snapshots?.lastAt,

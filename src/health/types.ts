@@ -2,6 +2,7 @@
 
 import type { EtcdMember, MemberIdentity } from '../etcd/members.ts';
 import type { CertificateInfo } from '../pki/types.ts';
+import type { Unfinished } from '../plan/unfinished.ts';
 import type { SizeRecord } from './database-size.ts';
 
 export interface Endpoint {
@@ -124,6 +125,8 @@ export interface ClusterHealth {
   members: MemberHealth[];
   /** Warnings about the cluster: two cluster IDs, versions too far apart, alarms. */
   remarks: string[];
+  /** Operations that were started from this computer and have not finished. Absent if there are none. */
+  unfinished?: readonly Unfinished[];
   /** What speaks against the etcd that runs. Absent if nothing does. */
   release?: ReleaseWarning;
   /** When what is needed on a bad day last worked, epoch milliseconds. */
@@ -193,8 +196,9 @@ export interface TimerReport {
 }
 
 export interface HealthContext {
-  /** Operations that a run has begun and none has finished, each with the command that goes on. */
-  unfinished?: readonly string[];
+  unfinished?: readonly Unfinished[];
+  /** Further warnings about the cluster. */
+  warnings?: readonly string[];
   /** Epoch milliseconds. */
   now: number;
   /** Members of the profile; those without a sample count as unknown. */

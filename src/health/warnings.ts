@@ -7,6 +7,7 @@ import { compareMemberList, findListed } from '../etcd/members.ts';
 import { formatMoment } from '../etcd/snapshot-file.ts';
 import { compareMembers } from '../etcd/versions.ts';
 import { countDaysLeft, isExpiryNear, isShortLived } from '../pki/expiry.ts';
+import { formatUnfinished } from '../plan/unfinished.ts';
 import { type Forecast, isNearQuota, isWorthDefragmenting } from './database-size.ts';
 import type { HealthContext, LastWorked, MemberHealth, ReleaseWarning } from './types.ts';
 
@@ -81,7 +82,7 @@ export function listClusterWarnings(
 ): string[] {
   const { unseen, leaderId, forecast, options } = view;
   const up = members.filter((member) => member.up);
-  const remarks: string[] = [...(options.unfinished ?? [])];
+  const remarks: string[] = [...(options.unfinished ?? []).map(formatUnfinished), ...(options.warnings ?? [])];
   const clusters = new Set(members.flatMap((member) => member.sample.clusterId ?? []));
   if (clusters.size > 1)
     remarks.push(

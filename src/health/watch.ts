@@ -1,5 +1,6 @@
 /** The source of the health pane: endpoints are sampled independently, so that a dead one delays no other. */
 
+import { t } from '../base/language.ts';
 import { pause } from '../base/parallel.ts';
 import type { EtcdMember, MemberIdentity } from '../etcd/members.ts';
 import type { TlsCredentials } from '../pki/types.ts';
@@ -8,7 +9,15 @@ import type { SizeRecord } from './database-size.ts';
 import { evaluateHealth } from './evaluate.ts';
 import { EndpointError } from './failure.ts';
 import { Link } from './link.ts';
-import type { ClusterHealth, Endpoint, HealthSource, RecordedCertificate, Sample, TimerReport } from './types.ts';
+import type {
+  ClusterHealth,
+  Endpoint,
+  HealthContext,
+  HealthSource,
+  RecordedCertificate,
+  Sample,
+  TimerReport,
+} from './types.ts';
 
 export interface HealthSourceOptions {
   title: string;
@@ -37,8 +46,10 @@ export interface HealthSourceOptions {
   quotaBytes?: number;
   /** Keeps the size that the largest database has in use. @returns all that is known, the latest last */
   recordSize?: (bytes: number) => Promise<readonly SizeRecord[]>;
-  /** What a run has begun and none has finished, each with the command that goes on. Called with each sample. */
-  listUnfinished?: () => Promise<string[]>;
+  /** What this computer's records add to a report. Called with each sample. */
+  readRecords?: () => Promise<Pick<HealthContext, 'unfinished' | 'warnings'>>;
+  /** Set if the profile limits clients, which takes etcd's authentication: the command that enables it. */
+  enableLimits?: string;
   /** When a drill last passed. Called with each sample. */
   readDrill?: () => Promise<number | undefined>;
   onClose?: () => void;
@@ -60,21 +71,30 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
       }),
   );
   let members: EtcdMember[] | undefined;
+  let usesAuth = true;
   let looks = 0;
   let current: Promise<ClusterHealth> | undefined;
 
   const lookAt = async (): Promise<ClusterHealth> => {
-    const [samples, snapshots, notices, unfinished, drilledAt] = await Promise.all([
+    const [samples, snapshots, notices, records, drilledAt] = await Promise.all([
       sampleAll(links),
       options.checkSnapshots?.(),
       options.checkNotices?.(),
-      options.listUnfinished?.(),
+      options.readRecords?.(),
       options.readDrill?.(),
     ]);
     const newcomer = samples.some(
       ({ memberId }) => memberId !== undefined && !members?.some(({ id }) => id === memberId),
     );
-    if (newcomer || looks++ % LIST_EVERY === 0) members = (await listMembers(links)) ?? members;
+    const { unfinished = [], warnings = [] } = records ?? {};
+    const isDue = newcomer || looks++ % LIST_EVERY === 0;
+    if (isDue) members = (await askMember(links, (client) => client.members()))?.members ?? members;
+    if (options.enableLimits !== undefined && (isDue || !usesAuth))
+      usesAuth = (await askMember(links, (client) => client.usesAuth())) ?? usesAuth;
+    const limitsOff = [
+      t`Client access limits are off: every client can read and write all keys.`,
+      ...(unfinished.length === 0 ? [t`To turn them on: ${options.enableLimits}`] : []),
+    ].join(' ');
     const used = Math.max(...samples.flatMap(({ dbInUseBytes }) => dbInUseBytes ?? []));
     return evaluateHealth(
       samples.map((sample) => named(sample, members, options.expected !== undefined)),
@@ -92,6 +112,7 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
         quotaBytes: options.quotaBytes,
         sizes: used > 0 ? await options.recordSize?.(used) : undefined,
         unfinished,
+        warnings: usesAuth ? warnings : [limitsOff, ...warnings],
       },
     );
   };
@@ -119,12 +140,15 @@ async function sampleAll(links: readonly Link[]): Promise<Sample[]> {
   return links.flatMap(({ last }) => last ?? []);
 }
 
-async function listMembers(links: readonly Link[]): Promise<EtcdMember[] | undefined> {
+/** @returns undefined without an answer: a report does without these extras */
+async function askMember<T>(
+  links: readonly Link[],
+  ask: (client: Link['client']) => Promise<T>,
+): Promise<T | undefined> {
   const able = links.find(({ last }) => last?.quorumRead === true);
   try {
-    return (await able?.client.members())?.members;
+    return able && (await ask(able.client));
   } catch (thrown) {
-    // Names are an extra: without them the endpoints keep their addresses.
     if (thrown instanceof EndpointError) return undefined;
     throw thrown;
   }

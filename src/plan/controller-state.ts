@@ -45,17 +45,37 @@ export interface ControllerState {
   bootstrappedAt?: number;
 }
 
-/** A replay does not go on with it. */
+/** What the journal of operations records. Restores, uninstalls and CA rotations have records of their own. */
+export type OperationKind =
+  | 'replay'
+  | 'revocation'
+  | 'renewal'
+  | 'restart'
+  | 'drill'
+  | 'defrag'
+  | 'keys'
+  | 'members'
+  | 'addresses'
+  /** Upgrades from the distribution's packages, and from release archives. */
+  | 'packages'
+  | 'release';
+
 export interface UnfinishedOperation {
-  kind: 'members' | 'addresses' | 'packages';
-  /** Goes on with it. */
+  kind: OperationKind;
+  /** Continues it. */
   command: string;
   /** Epoch milliseconds. */
   begunAt: number;
   /** Names of members that leave or join. */
   members: string[];
-  /** Of a change of members: what the profile no longer tells once it has the new hosts. */
-  decided: { leavingId?: string; retires?: ProfileHost; formerUrls?: string[] };
+  decided: {
+    /** What the profile no longer tells about a membership change once it has the new hosts. */
+    leavingId?: string;
+    retires?: ProfileHost;
+    formerUrls?: string[];
+    /** The client whose certificates are revoked. */
+    client?: string;
+  };
 }
 
 export interface RestoreRecord {

@@ -3,11 +3,13 @@
  * revoked certificates have neither list nor flag, since etcd refuses everybody while that file is missing. Pure.
  */
 
-import type { FileFact } from '../base/facts.ts';
+import type { FileFact, HostFacts } from '../base/facts.ts';
 import { formatCount, formatList } from '../base/format.ts';
 import { keepResults } from '../base/keep-results.ts';
 import { t } from '../base/language.ts';
 import { sha256 } from '../base/sha256.ts';
+import type { Layout } from '../etcd/layout.ts';
+import { parseFlagVariables } from '../etcd/static-pod.ts';
 import { parseCrl } from '../pki/crl.ts';
 import { readPem } from '../pki/pem.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
@@ -41,8 +43,16 @@ export const listRevoked = keepResults(1, (cluster: ClusterView): RevokedCertifi
   return [...known, ...found.filter(({ serial }) => !serials.has(serial) && serials.add(serial))];
 });
 
-export const isRevoked = ({ input }: Pick<ClusterView, 'input'>, { serial }: CertificateInfo): boolean =>
-  input.state.resolved?.revoked?.some((each) => each.serial === serial) === true;
+export const isRevoked = (cluster: ClusterView, { serial }: CertificateInfo): boolean =>
+  listRevoked(cluster).some((each) => each.serial === serial);
+
+/** The serial numbers that a host's member refuses. etcd reads the list at every handshake, but the setting only when it starts. */
+export function listRefusedSerials({ revocations, dataDir }: Layout, { files, etcdProcesses }: HostFacts): string[] {
+  const running = etcdProcesses.find((each) => (each.dataDir ?? each.environment.ETCD_DATA_DIR) === dataDir);
+  const settings = running && { ...running.environment, ...parseFlagVariables(running.argv) };
+  const isInEffect = settings === undefined || settings.ETCD_CLIENT_CRL_FILE === revocations;
+  return isInEffect ? (readList(files[revocations])?.serials ?? []) : [];
+}
 
 /** Under OpenRC the service script has it. */
 const getListPath = ({ current, layout, facts }: HostView, port: Anchor): string | undefined =>

@@ -1,32 +1,82 @@
-/** Names what was begun and not finished, and the command that goes on with it. Pure; light, since `health` loads it. */
+/** Names unfinished operations and the commands that continue them. Pure, and light because `health` loads it. */
 
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { nameProgram } from '../base/program-name.ts';
 import { findListed } from '../etcd/members.ts';
 import { formatMoment } from '../etcd/snapshot-file.ts';
-import type { ControllerState, UnfinishedOperation } from './controller-state.ts';
+import type { ControllerState, OperationKind, UnfinishedOperation } from './controller-state.ts';
 import { type PreflightFinding, stop, warn } from './finding.ts';
 import type { Check } from './preflight/check.ts';
 
-function describeOperation({ kind, members }: UnfinishedOperation): string {
-  if (kind === 'members') return t`A change of members was not finished: ${formatList(members)}.`;
-  return kind === 'addresses'
-    ? t`A change of the members’ addresses was not finished.`
-    : t`An upgrade of etcd’s packages was not finished.`;
+/** A run that is still going on in another terminal has a record, too, so no text claims that it was interrupted. */
+const DESCRIPTIONS: Record<OperationKind, (operation: UnfinishedOperation) => string> = {
+  replay: () => t`Applying the profile has not finished.`,
+  revocation: ({ decided }) =>
+    t`Revoking the certificates of ${decided.client} has not finished: some members may still accept them.`,
+  renewal: () => t`Renewing the certificates has not finished.`,
+  restart: () => t`The rolling restart has not finished.`,
+  drill: () => t`The drill has not finished.`,
+  defrag: () => t`Defragmentation has not finished.`,
+  keys: () => t`Restoring keys from a snapshot has not finished.`,
+  members: ({ members }) => t`The membership change has not finished: ${formatList(members)}.`,
+  addresses: () => t`Changing the members’ addresses has not finished.`,
+  packages: () => t`The etcd upgrade has not finished.`,
+  release: () => t`The etcd upgrade has not finished.`,
+};
+
+/** A later version may have recorded a kind that this one does not know. */
+const describeOperation = (operation: UnfinishedOperation): string =>
+  (DESCRIPTIONS[operation.kind] ?? DESCRIPTIONS.replay)(operation);
+
+export interface Unfinished {
+  what: string;
+  command: string;
 }
 
-/** A sentence and a command each. */
-export const listUnfinished = ({
-  operations = [],
-  restore,
-  uninstall,
-}: Pick<ControllerState, 'operations' | 'restore' | 'uninstall'>): { what: string; command: string }[] => [
-  ...operations.map((each) => ({ what: describeOperation(each), command: each.command })),
-  ...(restore?.exchanges ? [{ what: t`The restore of a snapshot was not finished.`, command: restore.command }] : []),
-  ...(uninstall === undefined ? [] : [{ what: t`The cluster is being taken down.`, command: uninstall }]),
-];
+type Records = Pick<ControllerState, 'operations' | 'restore' | 'uninstall' | 'rotation' | 'resolved'>;
+
+function describeRestore({ restore, resolved }: Records, profileArg: string): Unfinished[] {
+  if (restore === undefined) return [];
+  const { command, exchanges, token } = restore;
+  if (exchanges) return [{ what: t`Restoring a snapshot has not finished.`, command }];
+  if (token === resolved?.token)
+    return [
+      {
+        what: t`The snapshot’s data is restored, but the remaining setup has not finished.`,
+        command: `etcd-wizard replay ${profileArg}`,
+      },
+    ];
+  return [{ what: t`Restoring a snapshot has not finished. No data is replaced yet; a replay cancels it.`, command }];
+}
+
+/** @param profileArg the profile as the user typed it, quoted */
+export function listUnfinished(records: Records, profileArg: string): Unfinished[] {
+  const { operations = [], restore, uninstall, rotation } = records;
+  // These block all other commands, and end the other operations with them.
+  if (uninstall !== undefined) return [{ what: t`Uninstalling the cluster has not finished.`, command: uninstall }];
+  if (restore?.exchanges) return describeRestore(records, profileArg);
+  return [
+    ...operations.map((each) => ({ what: describeOperation(each), command: each.command })),
+    ...describeRestore(records, profileArg),
+    ...(rotation && !rotation.verified
+      ? [{ what: t`Rotating the CA has not finished.`, command: `etcd-wizard certs rotate-ca ${profileArg}` }]
+      : []),
+  ];
+}
+
+export const formatUnfinished = ({ what, command }: Unfinished): string =>
+  t`${what} To continue: ${nameProgram(command)}`;
 
 const MEMBERS = 'members-unfinished';
+const FINDING_IDS: Partial<Record<OperationKind, string>> = {
+  members: MEMBERS,
+  addresses: MEMBERS,
+  packages: 'upgrade-unfinished',
+  release: 'upgrade-unfinished',
+};
+
+const formatStart = (begunAt: number): string => t`It was started at ${formatMoment(new Date(begunAt))}.`;
 
 /** Some members would start with the new data, and others with the old or none. */
 export const checkUnfinishedRestore: Check = ({ input: { state, allowed } }) =>
@@ -34,8 +84,8 @@ export const checkUnfinishedRestore: Check = ({ input: { state, allowed } }) =>
     ? []
     : stop('restore-unfinished', [], {
         what: t`A snapshot is being restored: not all members have its data yet.`,
-        why: t`It was begun ${formatMoment(new Date(state.restore.begunAt))}, and interrupted.`,
-        remedy: [t`Go on with it:`, state.restore.command],
+        why: formatStart(state.restore.begunAt),
+        remedy: [t`To continue:`, state.restore.command],
       });
 
 /** A new cluster must not begin while a member of the old one may still come back. */
@@ -48,16 +98,22 @@ export const checkUnfinishedRemoval: Check = ({ input: { state } }) =>
         remedy: [t`Go on with it. If a host is gone for good, take it out of the profile first:`, state.uninstall],
       });
 
-export const checkUnfinishedOperations: Check = ({ input: { state, allowed } }) =>
-  allowed.interrupts
-    ? []
-    : (state.operations ?? []).map((each) =>
-        warn(each.kind === 'packages' ? 'upgrade-unfinished' : MEMBERS, each.members, {
-          what: describeOperation(each),
-          why: t`It was begun ${formatMoment(new Date(each.begunAt))}, and interrupted.`,
-          remedy: [t`Go on with it:`, each.command],
-        }),
-      );
+export const checkUnfinishedOperations: Check = ({ input: { state, allowed }, profileArg }) => {
+  if (allowed.interrupts) return [];
+  const { operations = [], restore } = state;
+  const warnOf = (id: string, members: string[], begunAt: number, { what, command }: Unfinished) =>
+    warn(id, members, { what, why: formatStart(begunAt), remedy: [t`To continue:`, command] });
+  return [
+    operations.map((each) =>
+      warnOf(FINDING_IDS[each.kind] ?? 'operation-unfinished', each.members, each.begunAt, {
+        what: describeOperation(each),
+        command: each.command,
+      }),
+    ),
+    restore &&
+      describeRestore(state, profileArg).map((each) => warnOf('operation-unfinished', [], restore.begunAt, each)),
+  ];
+};
 
 /** Only the cluster knows of a member whose joining was interrupted on another computer, or by a version that kept no record of it. */
 export const checkLearners: Check = ({ input: { state, allowed, observed }, hosts, profileArg }) => {

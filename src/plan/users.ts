@@ -19,6 +19,7 @@ import type { Profile } from '../profile/schema.ts';
 import { planAction } from './action.ts';
 import { findVersionChange } from './archive-actions.ts';
 import { checkClientCertificates } from './certificates.ts';
+import type { UnfinishedOperation } from './controller-state.ts';
 import { stop, warn } from './finding.ts';
 import { listLeafSpecs } from './leaves.ts';
 import type { Check } from './preflight/check.ts';
@@ -47,11 +48,16 @@ export function pausesUsers({ hosts, input: { observed, allowed } }: ClusterView
   });
 }
 
+const isPackageUpgrade = ({ kind }: UnfinishedOperation): boolean => kind === 'packages';
+
 function findChange(cluster: ClusterView): { steps: UserStep[]; switches?: 'on' | 'off' } | undefined {
   const { input, state } = cluster;
   const { profile, observed, allowed } = input;
   // Members that are down have their users still; the next replay compares them.
   if (state === 'stopped' && !allowed.newToken) return undefined;
+  // An unfinished upgrade of the packages may have left members on 3.4 and 3.5. It switches the users on itself.
+  if (!allowed.packages && !allowed.newToken && !observed?.users && input.state.operations?.some(isPackageUpgrade))
+    return undefined;
   const wanted = listWantedUsers(profile);
   // A snapshot brings its own, which are compared once it is restored.
   const present = allowed.newToken ? undefined : observed?.users;

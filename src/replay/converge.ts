@@ -101,6 +101,7 @@ async function convergeWith(
   if (options.dryRun) return { outcome: 'declined', plan, summary: [] };
   if (plan.actions.length === 0 && plan.waiting) return { outcome: 'waiting', waiting: plan.waiting };
   if (plan.actions.length === 0) {
+    await operation.beforeVerification?.(options, plan);
     const summary = plan.removal ? [] : await verifyRun(options, members, true);
     // The run that applied the plan may have been killed before it recorded the result.
     await recordDecisions(options, plan);
@@ -174,6 +175,7 @@ async function convergeWith(
       // Requests alone change nothing that could be verified.
       if (waiting && again.actions.every(({ kind }) => ['request', 'adopt-ca', 'rotate-ca'].includes(kind)))
         return { outcome: 'waiting' as const, waiting };
+      if (!waiting) await operation.beforeVerification?.(locked, again);
       const [summary, changed] = await Promise.all([
         verifyRun(locked, members, false, peerCredentials),
         readChangedHosts(locked, members),
@@ -217,11 +219,13 @@ async function recordDecisions(options: ConvergeOptions, plan: Plan): Promise<vo
   if (removal) return;
   const { state, record, operation } = options;
   await state.cas.writeTrusted();
-  if (!waiting) await beginOperation(options);
+  await state.notifySecret.update(options.profile, options.notifySecret);
   if (operation.allowed.newToken !== undefined) return;
   // The rest of an unfinished plan may be declined.
   const isDecided = (each: RevokedCertificate) => !(unfinished && state.revocation?.certificates.includes(each));
   await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter(isDecided) });
+  // After the revocations, which a continued run takes as recorded; before the profile, which forgets a host that leaves.
+  if (!waiting && plan.actions.length > 0 && !(unfinished && state.revocation)) await beginOperation(options);
   await record({ token: resolved.token, archives: resolved.archives, ...(waiting && { waits: true }) });
 }
 

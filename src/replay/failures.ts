@@ -7,6 +7,7 @@ import { quote } from '../base/quote.ts';
 import type { PreflightFinding } from '../plan/finding.ts';
 import type { Plan } from '../plan/types.ts';
 import { CONTROLLER } from './apply/context.ts';
+import { getResumeCommand } from './operations.ts';
 import type { ConvergeOptions } from './options.ts';
 
 /** The choices that the command to continue has to repeat. */
@@ -82,16 +83,10 @@ const SHOW_PACKAGE = { apt: 'apt-cache policy', apk: 'apk policy', dnf: 'dnf inf
 
 /** Adds to an error what has been changed, and the command to continue. */
 export function addProgress(error: WizardError, touched: ReadonlySet<string>, options: RunChoices): WizardError {
-  // Flags apply to one run only: without them the next one would stop, or create a CA with an unencrypted key.
-  const flags = [
-    ...options.takeOver.map((host) => ` --take-over ${quote(host)}`),
-    ...(options.newCaPassphrase !== undefined && !touched.has(CONTROLLER) ? [' --encrypt-ca'] : []),
-  ].join('');
-  const {
-    command,
-    resume = command ?? `etcd-wizard replay ${quote(options.profileName)}${flags}`,
-    beginsAnew,
-  } = options.operation;
+  const { command, beginsAnew } = options.operation;
+  // Without the flag the next run would create a CA with an unencrypted key.
+  const encrypts = command === undefined && options.newCaPassphrase !== undefined && !touched.has(CONTROLLER);
+  const resume = `${getResumeCommand(options)}${encrypts ? ' --encrypt-ca' : ''}`;
   const isDone = beginsAnew && error.step === 'proof';
   const continues = beginsAnew
     ? t`To begin again with the first member:`

@@ -1,24 +1,52 @@
-/** Records operations that a replay could not go on with, from before their first change on a host until they are over. */
+/** Keeps an operation in the journal from before its first change on a host until it is verified. */
 
+import { quote } from '../base/quote.ts';
+import type { OperationKind, UnfinishedOperation } from '../plan/controller-state.ts';
 import { concernsSame } from '../state/operations.ts';
 import type { ConvergeOptions, Operation } from './options.ts';
 
-type Run = Pick<ConvergeOptions, 'operation' | 'state' | 'now'>;
+type Run = Pick<ConvergeOptions, 'operation' | 'state' | 'now' | 'profileName' | 'takeOver' | 'embedded'>;
 
-export async function beginOperation({ operation: { journal, command }, state, now }: Run): Promise<void> {
-  if (journal && command !== undefined) await state.operations.begin({ ...journal, command, begunAt: now() });
+/** Any verified replay finishes these: what they change is recorded before they start, or they leave nothing half done. */
+const FINISHED_BY_REPLAY: readonly OperationKind[] = [
+  'replay',
+  'revocation',
+  'release',
+  'addresses',
+  'restart',
+  'drill',
+];
+
+const getEntry = ({ journal }: Operation) => ({ kind: 'replay' as const, members: [], decided: {}, ...journal });
+
+/** Flags apply to one run only: without --take-over the next one would stop. */
+export const getResumeCommand = ({
+  operation: { resume, command },
+  profileName,
+  takeOver,
+}: Pick<Run, 'operation' | 'profileName' | 'takeOver'>): string =>
+  resume ??
+  command ??
+  `etcd-wizard replay ${quote(profileName)}${takeOver.map((host) => ` --take-over ${quote(host)}`).join('')}`;
+
+export async function beginOperation(run: Run): Promise<void> {
+  if (run.operation.hasOwnRecord || run.embedded) return;
+  await run.state.operations.begin({ ...getEntry(run.operation), command: getResumeCommand(run), begunAt: run.now() });
 }
 
-/** After a verification. All members have the addresses of the profile then, whatever the run was for. */
-export async function endOperations({ operation: { journal, allowed }, state }: Run): Promise<void> {
-  const isReplay = !allowed.postpones && allowed.renews === undefined;
-  await state.operations.end(
-    (each) =>
-      allowed.newToken !== undefined ||
-      (isReplay && each.kind === 'addresses') ||
-      (journal !== undefined && concernsSame(each, journal)),
+/** Whether an entry of the journal is finished once this operation is verified. */
+export function isFinishedBy(operation: Operation, entry: UnfinishedOperation): boolean {
+  const { newToken, postpones, renews } = operation.allowed;
+  const isReplay = !postpones && renews === undefined;
+  return (
+    newToken !== undefined ||
+    (isReplay && FINISHED_BY_REPLAY.includes(entry.kind)) ||
+    (operation.journal !== undefined && concernsSame(entry, getEntry(operation)))
   );
 }
+
+export const endOperations = ({ operation, state }: Pick<Run, 'operation' | 'state'>): Promise<void> =>
+  state.operations.end((entry) => isFinishedBy(operation, entry));
 
 /** Certificates for a change that postpones everything else are requested for it alone, and wait for it. */
 export const getOwnCommand = ({ allowed, command }: Operation): string | undefined =>
@@ -31,7 +59,7 @@ export const listOwnRequests = (
 ): string[] =>
   Object.entries(requests).flatMap(([id, { command }]) => {
     const isOwn = allowed.postpones
-      ? allowed.peerUrls === 'profile' || journal?.members.some((name) => id.startsWith(`${name}/`))
+      ? allowed.peerUrls === 'profile' || journal?.members?.some((name) => id.startsWith(`${name}/`))
       : command === undefined;
     return isOwn ? id : [];
   });

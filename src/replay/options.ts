@@ -80,8 +80,10 @@ export interface Operation {
   resume?: string;
   /** Run again, it also repeats what is done already. */
   beginsAnew?: boolean;
-  /** Recorded until it is over, because a replay cannot go on with it. */
-  journal?: Pick<UnfinishedOperation, 'kind' | 'members' | 'decided'>;
+  /** Its entry in the journal of unfinished operations. Default: a replay. */
+  journal?: Pick<UnfinishedOperation, 'kind'> & Partial<Pick<UnfinishedOperation, 'members' | 'decided'>>;
+  /** It records its progress itself, and needs no entry in the journal. */
+  hasOwnRecord?: true;
   /** A host that is no longer in the profile, and is connected, too. */
   formerHost?: ProfileHost;
   /** Client URLs of before, which clients may still have. */
@@ -96,7 +98,9 @@ export interface Operation {
   settle?(run: ConvergeOptions, transports: ReadonlyMap<string, Transport>): Promise<ConvergeOptions>;
   /** Once the plan is accepted, before anything is changed. It may be called again after the first steps. */
   begin?(run: ConvergeOptions, transports: ReadonlyMap<string, Transport>): Promise<void>;
-  beforeRound?(state: ClusterState, round: number): Promise<void>;
+  beforeRound?(context: ApplyContext, round: number): Promise<void>;
+  /** All steps are done, in this run or an earlier one. */
+  beforeVerification?(run: ConvergeOptions, plan: Plan): Promise<void>;
   /** After everything is done and verified. @returns what the user should know */
   conclude?(run: ConvergeOptions, plan: Plan): Promise<string[]>;
 }

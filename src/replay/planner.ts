@@ -9,14 +9,16 @@ import { listMembers } from '../etcd/members.ts';
 import type { HeldLock } from '../hosts/lock.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { listNeededArchives } from '../plan/archive-actions.ts';
-import type { Resolved } from '../plan/controller-state.ts';
+import type { ControllerState, Resolved, UnfinishedOperation } from '../plan/controller-state.ts';
 import { hashCopySecrets } from '../plan/host-copies.ts';
+import { SECRET_FILE } from '../plan/host-notify.ts';
 import type { PlanInput } from '../plan/input.ts';
 import { listLeavesToSign, needsAuthority, planCluster } from '../plan/plan.ts';
 import type { Plan } from '../plan/types.ts';
 import type { Profile } from '../profile/schema.ts';
 import { readMemberAccess } from '../state/cluster.ts';
 import { type Gathered, gather, inspectFormerHost, pickMembers } from './gather.ts';
+import { isFinishedBy } from './operations.ts';
 import type { ConvergeOptions } from './options.ts';
 
 /**
@@ -44,7 +46,7 @@ export async function createPlanner(
   const { inspectCertificates } = await import('../pki/certificate.ts');
   let facts: readonly HostFacts[] = [];
   const plan = async () => {
-    const known = await state.read();
+    const known = await readRecords(options);
     const access = await readMemberAccess(profile, state);
     const unreachable = [...refused];
     const read = async () => {
@@ -61,6 +63,9 @@ export async function createPlanner(
         signal,
       });
       unreachable.push(...gathered.unreachable);
+      // The hosts' secret comes first: another computer may have changed it.
+      const isOnHosts = gathered.facts.some(({ files }) => files[SECRET_FILE] !== undefined);
+      const notifySecret = options.notifySecret ?? (isOnHosts ? undefined : await state.notifySecret.read(profile));
       const input: PlanInput = {
         profile,
         profileName: options.profileName,
@@ -91,7 +96,7 @@ export async function createPlanner(
             gathered.facts,
           ),
         }),
-        ...(options.notifySecret !== undefined && { notifySecret: sha256(options.notifySecret) }),
+        ...(notifySecret !== undefined && { notifySecret: sha256(notifySecret) }),
         ...(options.copySecrets && { copySecrets: hashCopySecrets(options.copySecrets) }),
         inspect: inspectCertificates,
         stamp,
@@ -131,6 +136,16 @@ export async function createPlanner(
     if (last === undefined || !isUnchanged || at - last.at > RECENT_MS) last = { at, plan: await plan() };
     return last.plan;
   };
+}
+
+/** A run does not warn about the unfinished operations that it continues. A dry run names them all. */
+async function readRecords({ state, operation, dryRun }: ConvergeOptions): Promise<ControllerState> {
+  const known = await state.read();
+  if (dryRun) return known;
+  // A replay finishes an address change only once the members have their new addresses.
+  const isOpen = (each: UnfinishedOperation) => each.kind === 'addresses' || !isFinishedBy(operation, each);
+  const isRestored = known.restore?.token === known.resolved?.token && !known.restore?.exchanges;
+  return { ...known, operations: known.operations?.filter(isOpen), ...(isRestored && { restore: undefined }) };
 }
 
 /** @returns undefined if no member answers */

@@ -10,10 +10,13 @@ import type { Transport } from '../hosts/transport.ts';
 import { describeMissingStart, listBootServices } from '../plan/boot.ts';
 import type { ConvergeOptions } from './options.ts';
 
-/** Prints the names that the next boot does not start. */
+/** Prints the names that the next boot does not start. A timer that the plan left out for lack of its secret has a warning there. */
 const SCRIPT = `${STARTS_AT_BOOT}
 for name in "$@"; do
-  case $name in *.timer) unit=$name ;; *) unit=$name.service ;; esac
+  case $name in
+    *.timer) unit=$name; [ -e "/etc/systemd/system/$unit" ] || continue ;;
+    *) unit=$name.service ;;
+  esac
   starts_at_boot "$unit" || printf '%s\\n' "$name"
 done`;
 

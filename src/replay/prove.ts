@@ -12,7 +12,7 @@ import type { Profile } from '../profile/schema.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import { readMemberAccess } from '../state/cluster.ts';
 import type { ConvergeOptions } from './options.ts';
-import { verifyRevocation } from './revocation.ts';
+import { storeRevocations, verifyRevocation } from './revocation.ts';
 import { verifyPhase } from './rotation.ts';
 import { formatSummary } from './summary.ts';
 
@@ -87,6 +87,7 @@ export async function verifyRun(
       sample.memberId === undefined ? [] : formatMemberId(sample.memberId),
     ),
   );
+  await storeRevocations(options, { members, credentials, transports }, readOnly);
   // A plan with nothing to do has just found it so, and a renewal leaves all but certificates as it is.
   if (!readOnly && renews === undefined && options.embedded === undefined) {
     const { verifyBoot } = await import('./prove-boot.ts');

@@ -1,33 +1,68 @@
-/** Verifies that members refuse what was revoked. */
+/** Verifies that members refuse what was revoked, and stores the list in the cluster so that its snapshots carry it. */
 
 import { WizardError } from '../base/errors.ts';
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import { listMembers } from '../etcd/members.ts';
+import type { ClusterTarget } from '../health/wait.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { inspectCertificate } from '../pki/certificate.ts';
 import { readClientCredentials } from '../state/cluster.ts';
 import type { ConvergeOptions } from './options.ts';
 
+/** Holds the revoked certificates as JSON. A restore reads it from the snapshot, which may be newer than the pack. */
+export const REVOKED_KEY = 'etcd-wizard/revoked';
+
+type Run = Pick<ConvergeOptions, 'state' | 'profile' | 'signal' | 'profileName' | 'operation'>;
+
 /** Dials every member with a revoked certificate, if its key is here. @throws WizardError `proof` if a member answers */
 export async function verifyRevocation(
-  { state, profile, signal, profileName }: Pick<ConvergeOptions, 'state' | 'profile' | 'signal' | 'profileName'>,
+  { state, profile, signal, profileName, operation }: Run,
   transports: ReadonlyMap<string, Transport>,
 ): Promise<string[]> {
-  const credentials = state.revocation?.pair;
-  if (credentials === undefined || inspectCertificate(credentials.certPem).notAfter < Date.now()) return [];
+  const credentials = await state.clients.readRevoked();
+  // Only a replay brings the list to all members.
+  if (credentials === undefined || operation.allowed.postpones || operation.allowed.renews) return [];
   // It stays in use until an external CA has signed another one.
   if ((await readClientCredentials(profile, state))?.certPem === credentials.certPem) return [];
+  const { serial, notAfter } = inspectCertificate(credentials.certPem);
+  const isRecorded = (await state.read()).resolved?.revoked?.some((each) => each.serial === serial);
+  if (!isRecorded || notAfter < Date.now()) {
+    await state.clients.deleteRevoked();
+    return [];
+  }
   const { sampleLinks, withLinks } = await import('../health/wait.ts');
   const samples = await withLinks({ members: listMembers(profile), credentials, transports }, (links) =>
     sampleLinks(links, signal),
   );
   // etcd looks into its list after the handshake, and closes the connection without a word.
   const accepting = samples.flatMap(({ endpoint, failedAt }) => (failedAt === undefined ? [endpoint.name] : []));
-  if (accepting.length === 0) return [t`The revoked certificate is refused by every member.`];
-  throw new WizardError('proof', t`The revoked certificate is still accepted by ${formatList(accepting)}.`, {
-    step: 'proof',
-    next: [`etcd-wizard replay ${quote(profileName)}`],
+  if (accepting.length > 0)
+    throw new WizardError('proof', t`The revoked certificate is still accepted by ${formatList(accepting)}.`, {
+      step: 'proof',
+      next: [`etcd-wizard replay ${quote(profileName)}`],
+    });
+  await state.clients.deleteRevoked();
+  return [t`The revoked certificate is refused by every member.`];
+}
+
+/**
+ * @param isReadOnly the run had nothing to do, and writes only to finish a revocation
+ * @throws WizardError `proof`
+ */
+export async function storeRevocations({ state }: Run, target: ClusterTarget, isReadOnly: boolean): Promise<void> {
+  const { resolved, operations = [] } = await state.read();
+  if (!resolved?.revoked?.length || (isReadOnly && operations.every(({ kind }) => kind !== 'revocation'))) return;
+  const value = JSON.stringify(resolved.revoked);
+  const { askWithQuorum } = await import('../health/wait.ts');
+  await askWithQuorum(target, async (client) => {
+    if ((await client.get(REVOKED_KEY)) !== value) await client.put(REVOKED_KEY, value);
+  }).catch((cause: Error) => {
+    throw new WizardError('proof', t`The list of revoked certificates could not be stored in the cluster.`, {
+      step: 'proof',
+      why: t`${cause.message}. Until it is stored, new snapshots do not include it.`,
+      cause,
+    });
   });
 }

@@ -9,8 +9,9 @@ import type { CaFiles } from './cas.ts';
 import type { ClientLog } from './client-log.ts';
 import { prepareFolder, readIfExists, writeAtomic } from './files.ts';
 
-/** No client of a profile can have this name. */
+/** No client of a profile can have these names. */
 const PROBE = '.rotation';
+const REVOKED = '.revoked';
 
 export class ClientBundles {
   readonly #cluster: string;
@@ -46,6 +47,19 @@ export class ClientBundles {
 
   async probe(): Promise<Required<TlsCredentials> | undefined> {
     return this.read(PROBE);
+  }
+
+  /** A certificate that is being revoked, kept until every member was seen to refuse it. */
+  async saveRevoked({ keyPem, certPem }: Required<TlsCredentials>): Promise<void> {
+    await this.#write(REVOKED, { keyPem, certificatePem: certPem });
+  }
+
+  async readRevoked(): Promise<Required<TlsCredentials> | undefined> {
+    return this.read(REVOKED);
+  }
+
+  async deleteRevoked(): Promise<void> {
+    await rm(this.#path(REVOKED), { force: true });
   }
 
   async #write(name: string, { keyPem, certificatePem }: Omit<IssuedLeaf, 'spec'>): Promise<void> {

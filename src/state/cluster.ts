@@ -20,6 +20,7 @@ import { CopyAccess } from './copies.ts';
 import { appendLine, prepareFolder, readIfExists, readJson, writeAtomic } from './files.ts';
 import { LastDrill } from './last-drill.ts';
 import { LastHealthy } from './last-healthy.ts';
+import { NotifySecret } from './notify-secret.ts';
 import { OperationsFile } from './operations.ts';
 import { RequestFolder } from './requests/folder.ts';
 
@@ -56,13 +57,6 @@ const isRecord = (value: unknown): value is ClusterRecord =>
   (value.provedAt === undefined || typeof value.provedAt === 'number') &&
   (value.bootstrappedAt === undefined || typeof value.bootstrappedAt === 'number');
 
-/** What a run revokes. */
-export interface Revocation {
-  certificates: RevokedCertificate[];
-  /** One of them with its key, to verify that members refuse it. */
-  pair?: Required<TlsCredentials>;
-}
-
 /** The state folder of one cluster. Every write is atomic; keys are 0600. */
 export class ClusterState {
   readonly folder: string;
@@ -75,8 +69,9 @@ export class ClusterState {
   readonly lastHealthy: LastHealthy;
   readonly lastDrill: LastDrill;
   readonly copies: CopyAccess;
+  readonly notifySecret: NotifySecret;
   /** Planned as if it had been recorded, which happens when the plan is accepted. */
-  revocation: Revocation | undefined;
+  revocation: { certificates: RevokedCertificate[] } | undefined;
   #saving: Promise<void> = Promise.resolve();
 
   constructor(stateFolder: string, cluster: string) {
@@ -89,6 +84,7 @@ export class ClusterState {
     this.lastDrill = new LastDrill(this.#path('last-drill.json'));
     this.lastHealthy = new LastHealthy(this.#path('last-healthy.json'));
     this.copies = new CopyAccess(this.folder);
+    this.notifySecret = new NotifySecret(this.folder);
     this.clients = new ClientBundles(this.folder, this.cas, this.clientLog);
   }
 

@@ -1,7 +1,8 @@
-/** `operations.json`: what a run has begun and none has finished, so that the next plan can name the command that goes on. */
+/** `operations.json`: the journal of operations that have started and not finished, each with the command that continues it. */
 
 import { isObject } from '../base/objects.ts';
 import type { UnfinishedOperation } from '../plan/controller-state.ts';
+import type { RunContext } from '../plan/interaction.ts';
 import { readJson, writeAtomic } from './files.ts';
 
 /** Entries of later versions may have more fields. */
@@ -29,10 +30,10 @@ export class OperationsFile {
     return (await readJson(this.#path, isList)) ?? [];
   }
 
-  /** Takes the place of those that concern the same members. One that goes on keeps its beginning. */
+  /** Replaces an entry about the same subject. An operation that is continued keeps its start time. */
   async begin(operation: UnfinishedOperation): Promise<void> {
     const present = await this.read();
-    if (present.some(({ command }) => command === operation.command)) return;
+    if (present.some(({ kind, command }) => kind === operation.kind && command === operation.command)) return;
     await this.#save([...present.filter((each) => !concernsSame(each, operation)), operation]);
   }
 
@@ -42,12 +43,30 @@ export class OperationsFile {
     if (open.length < present.length) await this.#save(open);
   }
 
+  /** Records work that needs no replay, from the moment its plan is accepted until it succeeds. */
+  async track<End extends { outcome: string }>(
+    { kind, command }: Pick<UnfinishedOperation, 'kind' | 'command'>,
+    run: RunContext,
+    work: (run: RunContext) => Promise<End>,
+  ): Promise<End> {
+    const acceptPlan: RunContext['interaction']['acceptPlan'] = async (...plan) => {
+      const isAccepted = await run.interaction.acceptPlan(...plan);
+      if (isAccepted) await this.begin({ kind, command, begunAt: Date.now(), members: [], decided: {} });
+      return isAccepted;
+    };
+    const end = await work({ ...run, interaction: { ...run.interaction, acceptPlan } });
+    if (end.outcome !== 'declined') await this.end((each) => each.kind === kind);
+    return end;
+  }
+
   #save(operations: readonly UnfinishedOperation[]): Promise<void> {
     return writeAtomic(this.#path, `${JSON.stringify(operations, null, 2)}\n`, 0o600);
   }
 }
 
-type Subject = Pick<UnfinishedOperation, 'kind' | 'members'>;
+type Subject = Pick<UnfinishedOperation, 'kind' | 'members' | 'decided'>;
 
 export const concernsSame = (one: Subject, other: Subject): boolean =>
-  one.kind === other.kind && (one.kind !== 'members' || one.members.some((name) => other.members.includes(name)));
+  one.kind === other.kind &&
+  one.decided.client === other.decided.client &&
+  (one.kind !== 'members' || one.members.some((name) => other.members.includes(name)));

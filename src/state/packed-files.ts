@@ -106,21 +106,23 @@ const MEMBER = 'member (?:add|remove|replace|update)';
 const command = (cluster: string, verb: string) =>
   z.string().transform((value) => rebuildCommand(value, verb, cluster));
 
+export const revokedCertificates = z.array(
+  z.object({
+    serial,
+    at: z.number(),
+    authorities: z.array(sha256),
+    client: shown.optional(),
+    fingerprint: name.optional(),
+  } satisfies Fields<RevokedCertificate>),
+);
+
 const resolved = z
   .object({
     token: name,
     versions: z.record(memberName, name),
     keyAlgorithms: z.record(word, name),
     archives: z.partialRecord(z.enum(RELEASED_ARCHES), z.object({ source: text, sha256, version: name })),
-    revoked: z.array(
-      z.object({
-        serial,
-        at: z.number(),
-        authorities: z.array(sha256),
-        client: shown.optional(),
-        fingerprint: name.optional(),
-      } satisfies Fields<RevokedCertificate>),
-    ),
+    revoked: revokedCertificates,
   } satisfies Fields<Resolved>)
   .partial();
 
@@ -174,24 +176,32 @@ const rotation = z.object({
   signer: ca.optional(),
 } satisfies Fields<Rotation>);
 
-const getOperationsSchema = (cluster: string) =>
-  z.array(
-    z.object({
-      kind: z.enum(['members', 'addresses', 'packages']),
-      command: command(cluster, `upgrade|${MEMBER}`),
-      begunAt: z.number(),
-      members: z.array(memberName),
-      decided: z.object({
-        leavingId: z
-          .string()
-          .regex(/^\d{1,20}$/)
-          .optional(),
-        // Its name may say that it is the host of before.
-        retires: hostSchema.extend({ name: text }).optional(),
-        formerUrls: z.array(httpUrl('')).optional(),
-      } satisfies Fields<UnfinishedOperation['decided']>),
-    } satisfies Fields<UnfinishedOperation>),
-  );
+const getOperationsSchema = (cluster: string) => {
+  const entry = z.object({
+    kind: z.enum(['members', 'addresses', 'packages']),
+    command: command(cluster, `upgrade|${MEMBER}`),
+    begunAt: z.number(),
+    members: z.array(memberName),
+    decided: z.object({
+      leavingId: z
+        .string()
+        .regex(/^\d{1,20}$/)
+        .optional(),
+      // Its name may say that it is the host of before.
+      retires: hostSchema.extend({ name: text }).optional(),
+      formerUrls: z.array(httpUrl('')).optional(),
+      client: shown.optional(),
+    } satisfies Fields<UnfinishedOperation['decided']>),
+  } satisfies Fields<UnfinishedOperation>);
+  // Their commands may name files of the first computer, and a replay finishes them as well.
+  const replayed = entry.extend({
+    kind: z.enum(['replay', 'revocation', 'release']),
+    command: z.string().transform(() => quoteAll(['etcd-wizard', 'replay', cluster])),
+  });
+  // These leave nothing half done that another computer would have to know of.
+  const dropped = z.object({ kind: z.enum(['renewal', 'restart', 'drill', 'defrag', 'keys']) }).transform(() => []);
+  return z.array(z.union([entry, replayed, dropped])).transform((entries) => entries.flat());
+};
 
 const spec = z.object({
   id: word,
@@ -267,6 +277,7 @@ const TRAVELLING: readonly (readonly [RegExp, Read])[] = [
   [/^copies\/s3$/, (bytes) => s3Key.parse(bytes.toString())],
   [/^copies\/known_hosts$/, (bytes) => knownHosts.parse(bytes.toString())],
   [/^copies\/ssh-key$/, (bytes) => sshKey.parse(bytes.toString())],
+  [/^notify-secret\.json$/, json(() => z.object({ to: text, secret: text.max(4096) }))],
   [/^vault-ca\.pem$/, CERTIFICATES],
   [/^former-ca\/\w+\/(?:peer-)?ca\.pem$/, CERTIFICATES],
   [/^peer-ca\.pem$/, CERTIFICATES],

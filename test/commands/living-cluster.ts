@@ -120,6 +120,7 @@ export class LivingCluster extends HostedHome<Name> {
     await cp(folder, this.path, { recursive: true });
     this.etcd.members = structuredClone(members);
     this.etcd.leader = 1n;
+    this.etcd.keys.clear();
     this.installed.clear();
     this.failures.clear();
     this.candidate = VERSION;

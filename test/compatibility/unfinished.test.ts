@@ -17,7 +17,7 @@ it.each([
   const { actions, findings } = planCluster({ ...healthyWorld().input, state });
   expect(actions).toEqual([]);
   expect(findings.map(({ id, remedy }) => [id, remedy.at(-1)])).toEqual([[`${folder}-unfinished`, command]]);
-  expect(listUnfinished(state)).toMatchObject([{ command }]);
+  expect(listUnfinished(state, 'homelab')).toMatchObject([{ command }]);
 });
 
 it('an unfinished restore keeps the snapshot and the token that some members have already', async () => {

@@ -106,7 +106,11 @@ const CASES: [string, Sample[], Partial<HealthContext>?][] = [
     { snapshots: { failures: new Map(), unknown: 'No login.' } },
   ],
   ['hosts that cannot be asked for messages', beside({}), { notices: { failures: new Map(), unknown: 'No login.' } }],
-  ['an unfinished change', beside({}), { unfinished: ['m4 has not joined yet'] }],
+  [
+    'an unfinished change',
+    beside({}),
+    { unfinished: [{ what: 'm4 has not joined yet.', command: 'etcd-wizard member add lab m4' }] },
+  ],
 ];
 
 const USUAL = 'leader, follower, follower';

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { etcdBinaries } from '../setup/etcd.ts';
 import { waitFor } from '../setup/process.ts';
 import { expectAllWell } from './all-well.ts';
-import { actionsOf, runUntil } from './interruption.ts';
+import { actionsOf, expectNamed, runUntil } from './interruption.ts';
 import { Lab } from './lab.ts';
 
 const ALL = ['pi1', 'pi2', 'pi3'];
@@ -54,7 +54,11 @@ describe('a revoked client', () => {
     const cut = await runUntil(lab.controller, [...command, '--yes', '--json'], 6, 'SIGKILL');
     expect(actionsOf(cut).at(-1)).toMatchObject({ kind: 'restart', state: 'done' });
     expect(await listAccepting('lost')).toHaveLength(2);
-    await run(...command, '--yes');
+    const listed = await lab.run(['certs', 'list', 'homelab']);
+    expect(listed.code).toBe(2);
+    expect(listed.stdout).toContain(`still accepted by ${(await listAccepting('lost')).join(', ')}`);
+    await expectNamed(lab, 'homelab', command.join(' '));
+    expect(await run(...command, '--yes')).toContain('is refused by every member');
     expect([await listAccepting('lost'), await listAccepting('lost-later')]).toEqual([[], []]);
     await exportTo('laptop', 'found');
     expect(await listAccepting('found')).toEqual(ALL);
@@ -66,9 +70,30 @@ describe('a revoked client', () => {
 
   it('stays out when the one certificate is revoked by which the members are reached', async () => {
     await exportTo('root', 'old-root');
-    expect(await run('certs', 'revoke', 'homelab', 'root', '--yes')).toContain('is refused by every member');
+    await lab.controller.exec('sh', ['-c', 'umask 077; echo correct horse >passphrase']);
+    await run('profile', 'export', 'homelab', '--with-state', '--passphrase-file', 'passphrase');
+    expect(await run('certs', 'revoke', 'homelab', 'root', '--yes')).toMatch(
+      /is refused by every member.*The pack from .* is out of date/s,
+    );
     expect([await listAccepting('old-root', 'root'), await listAccepting('lost')]).toEqual([[], []]);
     await run('plan', 'homelab');
+  }, 120_000);
+
+  it('is replaced on a computer that has it from an older pack', async () => {
+    const other = await lab.newController('older');
+    const [pack = '', passphrase = ''] = ['homelab.etcd-wizard', 'passphrase'].map((name) =>
+      join(lab.controller.home, name),
+    );
+    await other.run(['profile', 'import', pack, '--passphrase-file', passphrase, '--yes']);
+    const exported = await other.run(['certs', 'export', 'homelab', '--client', 'root', '--out', 'root']);
+    expect(exported.stderr).toContain('may have been revoked since');
+    expect(await other.run(['plan', 'homelab'])).toMatchObject({
+      code: 2,
+      stdout: expect.stringContaining('it is revoked'),
+    });
+    const replay = await other.run(['replay', 'homelab', '--yes']);
+    expect(replay, replay.stdout + replay.stderr).toMatchObject({ code: 0 });
+    expect(await listAccepting('old-root', 'root')).toEqual([]);
   }, 120_000);
 
   it('keeps nobody else out once a replay has put back a list that was deleted everywhere', async () => {

@@ -6,6 +6,7 @@ import { parse, stringify } from 'yaml';
 import { SAVE_SCRIPT } from '../../src/plan/host-snapshots.ts';
 import { Lab } from './lab.ts';
 import { MEMBER_NET } from './network.ts';
+import { askEtcd } from './while-writing.ts';
 
 /** Has the host save its data with its own certificate. */
 const SAVE = `${SAVE_SCRIPT} now`;
@@ -77,6 +78,14 @@ describe('a cluster with limited clients', () => {
     await run('doctor', 'homelab');
     await run('certs', 'renew', 'homelab', '--all', '--yes');
     expect(await lab.host(1).exec(SAVE)).toMatchObject({ code: 0 });
+    await expectLimits();
+  });
+
+  it('reports limits that are switched off in the cluster, and switches them on again', async () => {
+    await run('certs', 'export', 'homelab', '--client', 'root', '--out', 'root', '--force');
+    await askEtcd(lab, 'auth', 'disable');
+    expect(await run('health', 'homelab', '--once')).toMatch(/access limits are off.*etcd-wizard replay homelab/s);
+    await run('replay', 'homelab', '--yes');
     await expectLimits();
   });
 

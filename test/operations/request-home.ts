@@ -29,7 +29,14 @@ export class RequestHome extends Home {
   }
 
   io = (more: Partial<CommandIo> = {}): CommandIo =>
-    ({ environment: { HOME: this.path }, paths: this.paths, secrets: {}, flags: {}, ...more }) as CommandIo;
+    ({
+      environment: { HOME: this.path },
+      paths: this.paths,
+      secrets: {},
+      flags: {},
+      signal: new AbortController().signal,
+      ...more,
+    }) as CommandIo;
 
   /** Writes the profile `lab`. @param more its lines @param options.isOwn a file of the user's own */
   async load(more = '', { isOwn = false, hosts = HOSTS } = {}): Promise<LoadedProfile> {

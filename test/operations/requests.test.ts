@@ -13,7 +13,8 @@ const allowed = { postpones: true };
 
 it('a restart changes nothing else, and begins anew when it is run again', async () => {
   const { operation } = await buildRestart(home.io(), await home.load(), 'a b', {});
-  expect(operation).toEqual({ command: "etcd-wizard restart 'a b'", beginsAnew: true, allowed, plan: RESTART });
+  const [command, journal] = ["etcd-wizard restart 'a b'", { kind: 'restart' }];
+  expect(operation).toEqual({ command, beginsAnew: true, journal, allowed, plan: RESTART });
 });
 
 it('a drill reports what its steps have found, and records its time', async () => {

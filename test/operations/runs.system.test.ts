@@ -69,6 +69,18 @@ const RUNS: Readonly<Record<string, readonly Step[]>> = {
     },
     'replay lab --yes',
   ],
+  'snapshot restore whose timers fail': [
+    async () => {
+      await cluster.show('notify lab --to command:/usr/local/bin/tell --yes');
+      await cluster.show('snapshot save lab');
+      for (const name of ['pi1', 'pi2', 'pi3'] as const) await cluster.lose(name);
+      cluster.failures.set('pi2', 'watch.sh first');
+      const [file = ''] = (await readdir(cluster.path)).filter((name) => name.endsWith('.db'));
+      await cluster.show(`snapshot restore lab ${file} --yes`);
+    },
+    'certs list lab',
+    'notify lab --off --yes',
+  ],
   'upgrade to a release that does not start': [
     async () => {
       for (const version of ['3.9.1', '3.9.2']) {

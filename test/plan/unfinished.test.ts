@@ -37,9 +37,9 @@ describe('after an interrupted operation the plan', () => {
     expect(actions).toEqual([]);
     expect(brief(findings)).toBe('stop members-unfinished pi3');
     expect(findings[0]).toMatchObject({
-      what: 'A change of members was not finished: pi3.',
-      why: `It was begun ${formatMoment(new Date(NOW))}, and interrupted.`,
-      remedy: ['Go on with it:', command],
+      what: 'The membership change has not finished: pi3.',
+      why: `It was started at ${formatMoment(new Date(NOW))}.`,
+      remedy: ['To continue:', command],
     });
   });
 
@@ -83,11 +83,10 @@ describe('a member without a vote', () => {
   });
 });
 
-it('The health check names each unfinished operation with its command', () => {
-  expect(listUnfinished({ operations: [replacement], uninstall: 'etcd-wizard uninstall homelab' })).toEqual([
-    { what: 'A change of members was not finished: pi3.', command },
-    { what: 'The cluster is being taken down.', command: 'etcd-wizard uninstall homelab' },
-  ]);
+it('an unfinished uninstall is the only operation that is named, because it blocks the others', () => {
+  const uninstall = 'etcd-wizard uninstall homelab';
+  expect(listUnfinished({ operations: [replacement] }, 'homelab')).toMatchObject([{ command }]);
+  expect(listUnfinished({ operations: [replacement], uninstall }, 'homelab')).toMatchObject([{ command: uninstall }]);
 });
 
 it('The same command goes on with the member and the host that its first run chose', () => {

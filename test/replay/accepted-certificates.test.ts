@@ -86,9 +86,13 @@ describe('a phase', () => {
 describe('a revoked certificate', () => {
   async function verify(refuses: boolean[], { daysAgo = 0, isInUse = false } = {}) {
     const pair = await issue(0, daysAgo);
-    const revoked = Buffer.from(inspectCertificate(pair.certPem ?? '').serial, 'hex');
+    const { serial } = inspectCertificate(pair.certPem ?? '');
+    const revoked = Buffer.from(serial, 'hex');
     const members = refuses.map((does) => ({ ca: cas[0].caPem, ...(does && { revoked }) }));
-    const state = { revocation: { pair }, clients: { read: async () => (isInUse ? pair : issue(0)) } };
+    const state = {
+      read: async () => ({ resolved: { revoked: [{ serial }] } }),
+      clients: { read: async () => (isInUse ? pair : issue(0)), readRevoked: async () => pair, deleteRevoked() {} },
+    };
     return settle(verifyRevocation(await serve(members, state), new Map()));
   }
 

@@ -33,7 +33,7 @@ it.each<[string, Operation, string[]]>([
     { kind: 'members', members: ['pi3'] },
     { kind: 'members', members: ['pi4'] },
     { kind: 'packages', members: [] },
-  ] as Partial<UnfinishedOperation>[] as UnfinishedOperation[];
+  ].map((each) => ({ ...each, decided: {} })) as UnfinishedOperation[];
   let open: string[] = [];
   const end = async (isOver: (each: UnfinishedOperation) => boolean) => {
     open = begun.filter((each) => !isOver(each)).map(({ kind, members }) => `${kind} ${members}`);

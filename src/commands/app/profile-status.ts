@@ -1,6 +1,7 @@
 import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { unlessAborted } from '../../base/parallel.ts';
+import { quote } from '../../base/quote.ts';
 import { listMembers } from '../../etcd/members.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInspector } from '../../health/certificate-cache.ts';
@@ -8,6 +9,7 @@ import type { Timeouts } from '../../health/connect.ts';
 import { findFirstExpiry, type ProfileStatus, summarizeStatus } from '../../health/status.ts';
 import { sampleCluster } from '../../health/wait.ts';
 import { buildExpiryTable } from '../../plan/expiry-table.ts';
+import { formatUnfinished, listUnfinished } from '../../plan/unfinished.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { ClusterState, readMemberAccess } from '../../state/cluster.ts';
 
@@ -47,7 +49,9 @@ export async function readProfileStatus(
       signal,
     );
     const status = summarizeStatus(health, findFirstExpiry(rows, health, profile.ca.vault?.renewOnHosts), everUp);
-    return status.state === 'new' && isTakenDown ? { ...status, text: t`taken down` } : status;
+    if (status.state === 'new') return isTakenDown ? { ...status, text: t`taken down` } : status;
+    const [unfinished] = listUnfinished(state, quote(profile.name));
+    return unfinished ? { ...status, remark: formatUnfinished(unfinished) } : status;
   } catch (thrown) {
     const { message } = asWizardError(thrown);
     return {

@@ -8,6 +8,7 @@ import type { HostFacts } from '../../base/facts.ts';
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
+import { getLayout } from '../../etcd/layout.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
@@ -21,7 +22,9 @@ import { buildExpiryTable, type ExpiryRow } from '../../plan/expiry-table.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { listFactQuestions } from '../../plan/questions.ts';
 import { findRenewalFailure } from '../../plan/renewal-failure.ts';
+import { listRefusedSerials } from '../../plan/revocation.ts';
 import { describeRotation } from '../../plan/rotation-phases.ts';
+import { formatUnfinished, listUnfinished } from '../../plan/unfinished.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
@@ -40,6 +43,8 @@ interface CertificateTable {
   /** Hosts that should renew their certificates by themselves, and do not. */
   renewalFailures: { host: string; why: string }[];
   rotation?: Pick<Rotation, 'phase' | 'since' | 'verified'>;
+  /** By member: the serial numbers that it refuses; undefined if its host could not be read. */
+  refused: Map<string, string[] | undefined>;
 }
 
 export interface HostAccess {
@@ -51,7 +56,7 @@ export interface HostAccess {
 /**
  * @param options.ics calendar file to write
  * @param options.textfile file to write for Prometheus' node_exporter
- * @returns 0 all valid, 2 some are due, 1 some expired or are missing, 6 a host could not be read
+ * @returns 0 all valid, 2 some are due or not yet revoked everywhere, 1 some expired or are missing, 6 a host could not be read
  */
 export async function listCertificates(
   given: CommandIo,
@@ -61,8 +66,17 @@ export async function listCertificates(
   const io = await loadSecretFiles(given, access);
   const { profile } = await openProfile(io, name);
   const by: HostAccess = { interaction: await createInteraction(io), signal: io.signal, access };
-  const { rows, failed, renewalFailures, rotation } = await readCertificateTable(io, profile, by);
-  const clients = await listIssuedClients(new ClusterState(io.paths.state, profile.name), Date.now());
+  const { rows, failed, renewalFailures, rotation, refused } = await readCertificateTable(io, profile, by);
+  const state = new ClusterState(io.paths.state, profile.name);
+  const clients = await listIssuedClients(state, Date.now(), refused);
+  // A rotation has a fuller description of its own.
+  const unfinished = listUnfinished({ ...(await state.read()), rotation: undefined }, quote(name));
+  const isRevoking = clients.some(({ acceptedBy }) => acceptedBy);
+  if (isRevoking && unfinished.length === 0)
+    unfinished.push({
+      what: t`Some members still accept a revoked certificate.`,
+      command: `etcd-wizard replay ${quote(name)}`,
+    });
   const reminder = ics === undefined ? undefined : await writeReminder(io, { name, profile, rows, file: ics });
   if (reminder && 'existing' in reminder)
     throw new WizardError('bad-input', t`${reminder.existing} is there already, and is no reminder.`, {
@@ -76,6 +90,7 @@ export async function listCertificates(
         ...(profile.ca.vault?.renewOnHosts && { renewalFailures }),
         ...(rotation && { rotation }),
         clients,
+        ...(unfinished.length > 0 && { unfinished }),
         reminder: reminder && { file: reminder.files[0], date: reminder.date },
       }),
     );
@@ -90,12 +105,13 @@ export async function listCertificates(
       io.err(cleanLine(t`${host} could not be checked; showing the recorded certificates: ${error.message}`));
     for (const { host, why } of renewalFailures)
       io.err(cleanLine(t`${host} could not renew its certificates by itself. ${why}`));
+    for (const each of unfinished) io.err(cleanLine(formatUnfinished(each)));
     for (const line of listNextSteps(rows, quote(name))) io.err(line);
     for (const line of rotation ? describeRotation(profile, rotation, quote(name)) : []) io.err(line);
     if (reminder)
       io.err(cleanLine(t`A reminder for ${reminder.date} is in ${reminder.files[0]}. Open it with your calendar.`));
   }
-  return getExitCode(rows, failed.length);
+  return getExitCode(rows, failed.length) || (isRevoking ? EXIT.changes : EXIT.ok);
 }
 
 /**
@@ -143,7 +159,13 @@ export async function readCertificateTable(
     return why === undefined ? [] : [{ host, why }];
   });
   const { phase, since, verified } = state.rotation ?? {};
-  return { rows, failed, renewalFailures, ...(phase && since && { rotation: { phase, since, verified } }) };
+  const refused = new Map(
+    profile.hosts.map(({ name }) => {
+      const found = facts.find(({ host }) => host === name);
+      return [name, found && listRefusedSerials(getLayout(profile, { name, init: found.init }), found)];
+    }),
+  );
+  return { rows, failed, renewalFailures, refused, ...(phase && since && { rotation: { phase, since, verified } }) };
 }
 
 /** For Prometheus' node_exporter. */

@@ -8,9 +8,11 @@ import { listMembers } from '../../etcd/members.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { renderEtcdctlCommand } from '../../handoff/etcdctl.ts';
+import { inspectCertificate } from '../../pki/certificate.ts';
 import { openProfile } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
+import { readLastPack } from '../../state/last-pack.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
 import type { TextfileOptions } from './textfile.ts';
 
@@ -23,7 +25,7 @@ export interface ExportOptions {
 }
 
 /** The written files, or the first existing file with other content, which was left unchanged. */
-export type ExportResult = { files: string[]; testCommand: string } | { existing: string };
+export type ExportResult = { files: string[]; testCommand: string; warning?: string } | { existing: string };
 
 /** Writes `ca.pem`, `NAME.pem`, `NAME-key.pem` (0600) and, when wanted, `NAME.p12` (0600). @returns 0 */
 export async function exportClient(io: CommandIo, name: string, options: ExportOptions): Promise<number> {
@@ -32,7 +34,8 @@ export async function exportClient(io: CommandIo, name: string, options: ExportO
     throw new WizardError('bad-input', t`${exported.existing} is there already, with other content.`, {
       next: [t`Choose another folder, or replace it with --force.`],
     });
-  const { files, testCommand } = exported;
+  const { files, testCommand, warning } = exported;
+  if (warning) io.err(warning);
   if (io.flags.json) io.out(formatJsonLine({ client: options.client, files }));
   else {
     for (const file of files) io.out(file);
@@ -60,6 +63,17 @@ export async function writeBundle(io: CommandIo, name: string, options: ExportOp
     });
   }
   const { caPem, certPem, keyPem } = bundle;
+  const { resolved, provedAt = 0 } = await state.read();
+  const { serial } = inspectCertificate(certPem);
+  if (resolved?.revoked?.some((each) => each.serial === serial))
+    throw new WizardError('state', t`The certificate of "${client.commonName}" is revoked.`, {
+      next: [t`To issue a new one:`, `etcd-wizard replay ${quote(name)}`],
+    });
+  const pack = await readLastPack(state);
+  const warning =
+    pack?.isImported && provedAt < pack.at
+      ? t`This certificate comes from an imported pack and may have been revoked since. To check: etcd-wizard plan ${quote(name)}`
+      : undefined;
   const at = (file: string) => join(resolve(options.out), file);
   const paths = { ca: at('ca.pem'), cert: at(`${client.commonName}.pem`), key: at(`${client.commonName}-key.pem`) };
   const files: { path: string; mode: number; content?: string | Buffer }[] = [
@@ -84,7 +98,7 @@ export async function writeBundle(io: CommandIo, name: string, options: ExportOp
   await state.clientLog.add(certPem, resolve(options.out));
   const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
   const testCommand = `${renderEtcdctlCommand({ endpoints }, paths)} endpoint health`;
-  return { files: files.map(({ path }) => path), testCommand };
+  return { files: files.map(({ path }) => path), testCommand, ...(warning && { warning }) };
 }
 
 export interface RenewOptions extends TextfileOptions {

@@ -10,6 +10,7 @@ import type { RunContext } from '../../plan/interaction.ts';
 import { openProfile } from '../../profile/store.ts';
 import { describeNothing, freeSpace, readSpacePlan, type SpaceTarget } from '../../space/free-space.ts';
 import { withAllMembers } from '../../space/members.ts';
+import { ClusterState } from '../../state/cluster.ts';
 import { chooseProfile } from '../shared/choose-profile.ts';
 import { withSavedTarget } from '../shared/saved-target.ts';
 
@@ -21,7 +22,7 @@ export interface DefragOptions extends TargetFlags {
 /** @returns 0; with `--dry-run` as `plan` @throws WizardError */
 export async function runDefrag(io: CommandIo, given: string | undefined, options: DefragOptions): Promise<number> {
   const name = await chooseProfile(io, 'defrag', given, options);
-  return withTarget(io, name, options, async (target) => {
+  return withTarget(io, name, options, async (target, state) => {
     if (options.usage) return (await import('./usage.ts')).showUsage(io, target);
     if (options.dryRun) {
       const emit = createEventPrinter(io);
@@ -32,20 +33,25 @@ export async function runDefrag(io: CommandIo, given: string | undefined, option
       else emit({ type: 'plan', plan });
       return isStopped ? EXIT.failed : hasNothing ? EXIT.ok : EXIT.changes;
     }
-    await runWithFrontend(io, target.cluster, (run) => freeSpace(target, run));
+    await runWithFrontend(io, target.cluster, (run) => defragment(target, state, run));
     return EXIT.ok;
   });
 }
 
 /** For the app. @throws WizardError */
 export const defragSaved = (io: CommandIo, name: string, run: RunContext): Promise<RunEnd> =>
-  withTarget(io, name, {}, (target) => freeSpace(target, run));
+  withTarget(io, name, {}, (target, state) => defragment(target, state, run));
+
+/** @param state absent for a cluster without a profile */
+const defragment = (target: SpaceTarget, state: ClusterState | undefined, run: RunContext): Promise<RunEnd> =>
+  state?.operations.track({ kind: 'defrag', command: target.commands.again }, run, (by) => freeSpace(target, by)) ??
+  freeSpace(target, run);
 
 async function withTarget<T>(
   io: CommandIo,
   name: string | undefined,
   flags: TargetFlags,
-  work: (target: SpaceTarget) => Promise<T>,
+  work: (target: SpaceTarget, state?: ClusterState) => Promise<T>,
 ): Promise<T> {
   if (name === undefined) {
     const { endpoints, credentials } = await readTarget(flags, io.environment);
@@ -57,7 +63,10 @@ async function withTarget<T>(
   }
   const { profile } = await openProfile(io, name);
   return withSavedTarget(io, profile, name, async (target) =>
-    work(await withAllMembers({ ...target, commands: buildCommands([name]) })),
+    work(
+      await withAllMembers({ ...target, commands: buildCommands([name]) }),
+      new ClusterState(io.paths.state, profile.name),
+    ),
   );
 }
 

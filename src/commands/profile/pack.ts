@@ -9,11 +9,13 @@ import { checkNewPassphrase } from '../../base/secrets/new-passphrase.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter } from '../../frontends/plain/prompter.ts';
+import { needsSecret } from '../../profile/notify-services.ts';
 import { readProfile } from '../../profile/read.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { LoadedProfile, ProfileStore } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
+import { recordPack } from '../../state/last-pack.ts';
 import { openCluster, sealCluster } from '../../state/pack.ts';
 import { readStateFiles, type StateFiles, selectFiles } from '../../state/packed-files.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
@@ -58,13 +60,18 @@ export async function askPassphrase(io: PackIo, file: string | undefined, isNew:
 /** Also reports the file. @param target absolute */
 export async function writePacked(
   io: Pick<CommandIo, 'flags' | 'paths' | 'out' | 'err'>,
-  { profile: { name }, text }: LoadedProfile,
+  { profile, text }: LoadedProfile,
   target: string,
   passphrase: string,
 ): Promise<void> {
-  const { folder } = new ClusterState(io.paths.state, name);
-  const files = await readStateFiles(folder, name);
+  const { name } = profile;
+  const state = new ClusterState(io.paths.state, name);
+  const files = await readStateFiles(state.folder, name);
   await writeAtomic(target, await sealCluster({ name, profile: text, files }, passphrase), 0o600);
+  await recordPack(state, profile);
+  // Earlier versions left it on the hosts only.
+  if (profile.notify && needsSecret(profile.notify) !== 'no' && (await state.notifySecret.read(profile)) === undefined)
+    io.err(t`The pack lacks the alert service’s secret. To add it, run "etcd-wizard notify ${name}" and export again.`);
   if (io.flags.json) return io.out(formatJsonLine({ path: target }));
   io.out(target);
   io.err(t`It has the profile, the CA with its key, and the client certificates. On another computer:`);
@@ -108,11 +115,12 @@ export async function openPacked(
 export async function savePacked(
   io: Pick<PackIo, 'paths'>,
   store: ProfileStore,
-  { name, text, files }: OpenedCluster,
+  { name, profile, text, files }: OpenedCluster,
   source: string,
 ): Promise<string> {
-  const { folder } = new ClusterState(io.paths.state, name);
-  for (const [path, content] of Object.entries(files)) await writeAtomic(join(folder, path), content, 0o600);
+  const state = new ClusterState(io.paths.state, name);
+  for (const [path, content] of Object.entries(files)) await writeAtomic(join(state.folder, path), content, 0o600);
+  await recordPack(state, profile, { isImported: true });
   // The profile last: without it an interrupted import has left nothing that counts.
   return store.saveText(text, source);
 }

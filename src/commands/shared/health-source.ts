@@ -13,8 +13,10 @@ import type { Transport } from '../../hosts/transport.ts';
 import { buildConnectOptions } from '../../operations/shared/connect-options.ts';
 import { listUnfinished } from '../../plan/unfinished.ts';
 import { formatUpgradeCommand } from '../../plan/upgrade-command.ts';
+import { hasLimitedClients } from '../../profile/client-access.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { ClusterState, readMemberAccess } from '../../state/cluster.ts';
+import { describeOutdatedPack } from '../../state/last-pack.ts';
 
 /**
  * @param profileArg the profile as typed by the user, quoted, for commands in messages
@@ -58,12 +60,8 @@ export async function openProfileHealth(
     quotaBytes: getQuota(profile.etcd.extraArgs),
     recordSize: createSizeRecorder(state.folder),
     // Damaged records keep no member from being asked.
-    listUnfinished: nowAndThen(() =>
-      state.read().then(
-        (known) => listUnfinished(known).map(({ what, command }) => t`${what} Go on with it: ${nameProgram(command)}`),
-        () => [],
-      ),
-    ),
+    readRecords: nowAndThen(() => readRecords(state, profile, profileArg).catch(() => ({}))),
+    ...(hasLimitedClients(profile) && { enableLimits: nameProgram(`etcd-wizard replay ${profileArg}`) }),
     readDrill: nowAndThen(() => state.lastDrill.read()),
     onClose: () => void tunnels.close(),
   });
@@ -75,6 +73,11 @@ export async function openProfileHealth(
       return health;
     },
   };
+}
+
+async function readRecords(state: ClusterState, profile: Profile, profileArg: string) {
+  const outdated = await describeOutdatedPack(state, profile, profileArg);
+  return { unfinished: listUnfinished(await state.read(), profileArg), warnings: outdated ? [outdated] : [] };
 }
 
 /** Only a run in another window changes these files, and reading them with each sample takes longer than the sample’s own work. */

@@ -54,7 +54,7 @@ export async function runRestoreKeys(
       else createEventPrinter(io)({ type: 'plan', plan });
       return written.length === 0 ? EXIT.ok : EXIT.changes;
     }
-    await runWithFrontend(io, request.cluster, (run) => restoreKeys(request, run));
+    await runWithFrontend(io, request.cluster, (run) => restoreTracked(io, request, run));
     return EXIT.ok;
   });
 }
@@ -66,7 +66,14 @@ export const restoreKeysSaved = (
   file: string,
   options: RestoreKeysOptions,
   run: RunContext,
-): Promise<RunEnd> => withKeys(io, name, file, options, (request) => restoreKeys(request, run));
+): Promise<RunEnd> => withKeys(io, name, file, options, (request) => restoreTracked(io, request, run));
+
+const restoreTracked = (io: CommandIo, request: KeysRequest, run: RunContext): Promise<RunEnd> =>
+  new ClusterState(io.paths.state, request.cluster).operations.track(
+    { kind: 'keys', command: request.commands.again },
+    run,
+    (by) => restoreKeys(request, by),
+  );
 
 async function withKeys<T>(
   io: CommandIo,

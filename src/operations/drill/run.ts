@@ -27,6 +27,7 @@ function createDrill(command: string): Operation {
   return {
     command,
     allowed: { postpones: true },
+    journal: { kind: 'drill' },
     plan: DRILL,
     steps: {
       'drill-renewal': (context, action) => tryRenewal(context, action, report),

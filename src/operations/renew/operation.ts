@@ -58,6 +58,7 @@ export const createRenewal = (profileName: string, renews: 'due' | 'all'): Opera
   allowed: { renews },
   plan: { check },
   resume: `etcd-wizard certs renew ${quote(profileName)}${renews === 'all' ? ' --all' : ''}`,
+  journal: { kind: 'renewal' },
   beginsAnew: renews === 'all',
   isGradual: true,
   conclude: async (_, plan) => (plan.actions.length === 0 ? [] : listRenewalSteps(plan, quote(profileName))),

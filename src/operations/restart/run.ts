@@ -48,6 +48,7 @@ export const buildRequest = async (
   operation: {
     command: `etcd-wizard restart ${quote(reference)}`,
     beginsAnew: true,
+    journal: { kind: 'restart' },
     allowed: { postpones: true },
     plan: RESTART,
   },

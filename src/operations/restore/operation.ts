@@ -3,12 +3,12 @@
 import { t } from '../../base/language.ts';
 import { getLayout } from '../../etcd/layout.ts';
 import { PLACE_DATA, RESTORE_DATA } from '../../hosts/scripts/snapshot-restore.ts';
-import type { RestoreRecord } from '../../plan/controller-state.ts';
-import type { ActionOf } from '../../plan/types.ts';
+import type { RestoreRecord, RevokedCertificate } from '../../plan/controller-state.ts';
+import type { ActionOf, Plan } from '../../plan/types.ts';
 import { getTransport } from '../../replay/apply/context.ts';
 import { MOVE_MS } from '../../replay/apply/host-actions.ts';
 import { runScript } from '../../replay/apply/run-on.ts';
-import type { ApplyContext, Operation } from '../../replay/options.ts';
+import type { ApplyContext, ConvergeOptions, Operation } from '../../replay/options.ts';
 import { readFileParts, type SnapshotFile } from '../../replay/snapshot/file.ts';
 import { formatBytes } from '../../terminal/units.ts';
 import { planRestore, type RestoreInput } from './plan.ts';
@@ -21,6 +21,8 @@ export interface RestoreRequest extends RestoreInput, RestoreRecord {
   memberIds: string[];
   /** The cluster served clients when the file was checked. */
   isServing?: boolean;
+  /** The certificates that were revoked when the snapshot was taken. */
+  revoked?: RevokedCertificate[];
 }
 
 export const createRestore = (restore: RestoreRequest): Operation => ({
@@ -31,23 +33,39 @@ export const createRestore = (restore: RestoreRequest): Operation => ({
     interrupts: true,
     takeOverCommand: restore.command,
   },
+  hasOwnRecord: true,
+  async open(state) {
+    if (restore.revoked?.length) state.revocation = { certificates: restore.revoked };
+    return createRestore(restore);
+  },
   plan: planRestore(restore),
   steps: {
     'snapshot-restore': (context, action) => restoreData(context, action, restore),
     'snapshot-place': placeData,
   },
   begin: ({ state }) => state.saveRestore(restore),
-  async beforeRound(state, round) {
-    // From here on members stop. Before, the restore can be given up.
-    if (round > 0) await state.saveRestore({ ...restore, exchanges: true });
+  async beforeRound(context, round) {
+    // Such a plan only installs packages or requests certificates.
+    if (context.plan.unfinished || context.plan.waiting) return;
+    // Members stop in round 1. Until then the restore can be given up.
+    if (round === 1) await context.state.saveRestore({ ...restore, exchanges: true });
+    if (round > 1) await commit(context, context.plan, restore);
   },
-  async conclude({ state }, { resolved }) {
-    await state.saveResolved(resolved);
-    // Its data is this cluster's from now on, and so are other snapshots of those members.
-    await state.saveMemberIds(restore.memberIds);
-    return [];
-  },
+  beforeVerification: (run, plan) => commit(run, plan, restore),
 });
+
+/** All members run with the new data. What is left (users, timers) is a replay's work, and must block no other command if it fails. */
+async function commit(
+  { state, record }: Pick<ConvergeOptions, 'state' | 'record'>,
+  { resolved }: Plan,
+  restore: RestoreRequest,
+): Promise<void> {
+  await state.saveResolved(resolved);
+  // Its data is this cluster's from now on, and so are other snapshots of those members.
+  await state.saveMemberIds(restore.memberIds);
+  await record({ token: resolved.token, archives: resolved.archives });
+  await state.saveRestore({ ...restore, exchanges: undefined });
+}
 
 /** Gigabytes to the SD card of a Pi. */
 const RESTORE_MS = 3 * 60 * 60_000;

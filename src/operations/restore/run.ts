@@ -25,6 +25,7 @@ import { type CopyReadOptions, fetchIfCopy } from '../copies/read.ts';
 import { loadSecretFiles } from '../shared/converge.ts';
 import { canAsk, type OperationRequest, runRequest } from '../shared/run.ts';
 import { createRestore, type RestoreRequest } from './operation.ts';
+import { readRevocations } from './revocations.ts';
 
 export interface RestoreOptions extends CopyReadOptions {
   dryRun?: boolean;
@@ -88,6 +89,7 @@ export async function buildRequest(
     token: before?.token ?? `${profile.name}-${randomBytes(4).toString('hex')}`,
     begunAt: before?.begunAt ?? Date.now(),
     kubernetes: keepsKubernetes(profile),
+    revoked: await readRevocations(path, io.signal),
     ...(found.limitsClients && { limitsClients: true }),
     // Also of another snapshot: it left members without their data.
     ...(known.restore?.exchanges && { exchanges: true }),

@@ -1,11 +1,11 @@
 /** `certs revoke`: from then on members refuse every certificate that a client has had. */
 
 import { readFile } from 'node:fs/promises';
-import { isAbsolute, join } from 'node:path';
+import { isAbsolute, join, resolve } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { quote, quotePath } from '../../base/quote.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
 import { unique } from '../../base/unique.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { inspectCertificate, inspectCertificates } from '../../pki/certificate.ts';
@@ -18,7 +18,7 @@ import { readProfile } from '../../profile/read.ts';
 import { writeProfile } from '../../profile/rewrite.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
-import { REPLAY } from '../../replay/options.ts';
+import type { Operation } from '../../replay/options.ts';
 import type { IssuedClient } from '../../state/client-log.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { expandHome } from '../../state/paths.ts';
@@ -53,14 +53,15 @@ export async function buildRequest(
   const issued = log.filter((each) => each.client === client);
   const found = [...given, ...(await findCertificates(client, known, issued))];
   const { revoked = [] } = known.resolved ?? {};
-  const isRepeated = revoked.some((each) => each.client === client);
-  if (found.length + issued.length === 0 && !isRepeated) throw createUnknownError(loaded, name, client, log);
-  // An interrupted run goes on: the certificate that it made has not left this machine.
+  if (found.length + issued.length === 0 && revoked.every((each) => each.client !== client))
+    throw createUnknownError(loaded, name, client, log);
+  // A run that continues an interrupted one spares the replacement certificate, unless that has left this machine.
+  const continues = known.operations?.some(({ decided }) => decided.client === client) === true;
   const exposed = [...given, ...issued.filter(({ copies }) => copies.length > 0)].map((each) => each.fingerprint);
   const chosen = found.filter(
     ({ serial, fingerprint }, index) =>
       revoked.every((each) => each.serial !== serial) &&
-      (!isRepeated || exposed.includes(fingerprint)) &&
+      (!continues || exposed.includes(fingerprint)) &&
       found.findIndex((each) => each.serial === serial) === index,
   );
   const trusted = known.ca.client ? inspectCertificates(known.ca.client.certificatePem) : [];
@@ -84,23 +85,28 @@ export async function buildRequest(
       .size;
   const notes = [
     ...noteUnknown(nameless.length + Math.max(0, unrecorded), name, client),
-    ...(chosen.length > 0
-      ? []
-      : [
-          t`The certificates that ${client} had are revoked already. Its present one was never exported from here; if its files were copied by hand, name it: --certificate ${quotePath(state.clients.paths(client).cert)}`,
-        ]),
+    ...(chosen.length > 0 || continues ? [] : [t`All known certificates of ${client} are already revoked.`]),
   ];
   if (dryRun) for (const text of notes) io.err(text);
+  const operation: Operation = {
+    command: quoteAll([
+      ...['etcd-wizard', 'certs', 'revoke', name, client],
+      ...files.flatMap((file) => ['--certificate', resolve(expandHome(file))]),
+      ...(remove ? ['--remove'] : []),
+    ]),
+    allowed: {},
+    journal: { kind: 'revocation', decided: { client } },
+    async open(present) {
+      present.revocation = { certificates };
+      return operation;
+    },
+    // The run replaces this key, and whichever run finishes the job needs it to verify that members refuse it.
+    begin: async ({ state }) => (isChosen ? state.clients.saveRevoked(bundle) : undefined),
+  };
   const request: ConvergeRequest = {
     ...withoutClient(loaded, name, client, remove),
     profileName: name,
-    operation: {
-      ...REPLAY,
-      async open(present) {
-        present.revocation = { certificates, ...(isChosen && { pair: bundle }) };
-        return REPLAY;
-      },
-    },
+    operation,
   };
   return {
     ...request,

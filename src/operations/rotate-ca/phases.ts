@@ -27,6 +27,7 @@ export const createPhase = (step: RotationStep, command: string): Operation => {
   const operation: Operation = {
     command,
     allowed: {},
+    hasOwnRecord: true,
     isGradual: true,
     async open(state) {
       if (step.begins) state.cas.next = step.rotation;

@@ -1,4 +1,6 @@
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { openLogFile } from '../../frontends/log-file.ts';
@@ -7,7 +9,10 @@ import type { RunEnd } from '../../frontends/run-types.ts';
 import type { Emit } from '../../plan/events.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import { formatPlan, toPlanJson } from '../../plan/render.ts';
+import { openProfile } from '../../profile/store.ts';
 import type { ConvergeResult } from '../../replay/converge.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { describeOutdatedPack, formatExportCommand, readLastPack } from '../../state/last-pack.ts';
 import type { AccessOptions } from './connect-options.ts';
 import { type ConvergeRequest, convergeOverSsh } from './converge.ts';
 
@@ -22,14 +27,28 @@ export interface OperationRequest extends ConvergeRequest {
 export const canAsk = ({ interactive, flags }: CommandIo): boolean => interactive && !flags.json && !flags.yes;
 
 /** @throws WizardError */
-export function startRequest(
+export async function startRequest(
   io: CommandIo,
   request: OperationRequest,
   access: AccessOptions,
   run: RunContext,
 ): Promise<RunEnd> {
   const converge: Converge = (each, by) => convergeOverSsh(io, each, access, by);
-  return request.around?.(converge, run) ?? converge(request, run);
+  const end = await (request.around?.(converge, run) ?? converge(request, run));
+  const advice = end.outcome === 'healthy' ? await adviseNewPack(io, request) : undefined;
+  return advice === undefined ? end : { ...end, summary: [...end.summary, '', advice] };
+}
+
+async function adviseNewPack(io: CommandIo, { profile, profileName, operation }: OperationRequest) {
+  const state = new ClusterState(io.paths.state, profile.profile.name);
+  const profileArg = quote(profileName);
+  // The run may have changed the stored profile.
+  if (await readLastPack(state))
+    return describeOutdatedPack(state, (await openProfile(io, profileName)).profile, profileArg);
+  // Earlier versions kept no record of their packs.
+  return operation?.journal?.kind === 'revocation'
+    ? t`If you keep a pack of this cluster, export a new one: ${formatExportCommand(profileArg)}`
+    : undefined;
 }
 
 export const performRequest = (io: CommandIo, request: OperationRequest, access: AccessOptions): Promise<RunEnd> =>

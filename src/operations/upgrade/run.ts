@@ -61,7 +61,7 @@ function toRelease(
       operation: {
         command,
         allowed: { packages: 'upgrade', savesSnapshot: true, interrupts: true },
-        journal: { kind: 'packages', members: [], decided: {} },
+        journal: { kind: 'packages' },
       },
     };
   if (etcd.install !== 'archive' && !isPackage)
@@ -94,7 +94,7 @@ function toRelease(
   return {
     profile: { ...loaded, profile },
     profileName: reference,
-    operation: { command, allowed: { savesSnapshot: true } },
+    operation: { command, allowed: { savesSnapshot: true }, journal: { kind: 'release' } },
     edit: { apply: edit, when: 'planned' },
   };
 }

@@ -45,7 +45,7 @@ export async function applyPlan(context: ApplyContext): Promise<void> {
 
   const rounds = [...new Set(actions.map(getRound))].sort((a, b) => a - b);
   for (const round of rounds) {
-    await context.operation.beforeRound?.(context.state, round);
+    await context.operation.beforeRound?.(context, round);
     await applyRound(
       context,
       actions.filter((action) => getRound(action) === round),

@@ -65,5 +65,5 @@ it('names its own command for a take-over', () => {
 
 it('fails in the end if its decisions cannot be recorded', async () => {
   const state = { saveResolved: () => Promise.reject(new Error('ENOSPC')), saveMemberIds: async () => undefined };
-  await expect(createRestore(RESTORE).conclude?.({ state } as never, {} as never)).rejects.toThrow('ENOSPC');
+  await expect(createRestore(RESTORE).beforeVerification?.({ state } as never, {} as never)).rejects.toThrow('ENOSPC');
 });

@@ -16,7 +16,8 @@ import { planOperation } from '../plans.ts';
 
 const home = new Home();
 const environment = { HOME: home.path };
-const io = { environment, paths: controllerPaths(environment) } as Partial<CommandIo> as CommandIo;
+const { signal } = new AbortController();
+const io = { environment, paths: controllerPaths(environment), signal } as Partial<CommandIo> as CommandIo;
 const NAME = 'homelab-20261220T143000Z-r9-0123456789ab.db';
 
 async function request(more: string, options: RestoreOptions = {}) {

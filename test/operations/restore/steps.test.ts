@@ -8,17 +8,19 @@ import { RESTORE } from './request.ts';
 
 const { state } = new RequestHome();
 
-it('a restore can be given up until its first members stop, and its data counts once it is over', async () => {
-  const { begin, beforeRound, conclude } = createRestore({ ...RESTORE, memberIds: ['a1'] });
+it('a restore can be given up until members stop, and blocks other commands only until they have the new data', async () => {
+  const { begin, beforeRound } = createRestore({ ...RESTORE, memberIds: ['a1'] });
   const { checksum, token, begunAt, command } = RESTORE;
-  await begin?.({ state } as never, new Map());
-  await beforeRound?.(state, 0);
-  expect((await state.read()).restore).toEqual({ checksum, token, begunAt, command });
-  await beforeRound?.(state, 1);
-  expect((await state.read()).restore?.exchanges).toBe(true);
   const resolved = { token, versions: {} };
-  expect(await conclude?.({ state } as never, { resolved } as never)).toEqual([]);
+  const context = { state, plan: { resolved }, record: async () => {} } as unknown as ApplyContext;
+  await begin?.(context as never, new Map());
+  await beforeRound?.(context, 0);
+  expect((await state.read()).restore).toEqual({ checksum, token, begunAt, command });
+  await beforeRound?.(context, 1);
+  expect((await state.read()).restore?.exchanges).toBe(true);
+  await beforeRound?.(context, 3);
   expect(await state.read()).toMatchObject({ resolved, memberIds: ['a1'] });
+  expect((await state.read()).restore).toEqual({ checksum, token, begunAt, command });
 });
 
 it('the new data is put in place, or the host’s reason is shown', async () => {

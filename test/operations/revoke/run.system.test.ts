@@ -66,7 +66,7 @@ describe('certs revoke, with records of 0.1', () => {
     cpSync(join(saved, 'state'), folder, { recursive: true });
   });
 
-  it('takes all certificates of a client, and once it has a new one only what was exported since', async () => {
+  it('takes all certificates of a client, and the new one when it is run again', async () => {
     const state = open();
     const present = (await state.clients.read('k3s'))?.certPem ?? '';
     const [second, third] = [await issue('k3s'), await issue('k3s')];
@@ -74,12 +74,7 @@ describe('certs revoke, with records of 0.1', () => {
     const first = await revoke('k3s');
     expect(first).toMatchObject({ code: 0, serials: [serialOf(second), serialOf({ certificatePem: present })] });
     expect(first.text).toContain('certs export homelab --client k3s');
-    expect(asked.options?.state.revocation?.pair?.certPem).toBe(second.certificatePem);
     await state.clients.save(third);
-    const again = await revoke('k3s');
-    expect(again).toMatchObject({ code: 0, serials: [] });
-    expect(again.text).toMatch(/revoked already.*--certificate \S+k3s\.pem/);
-    await home.run(['certs', 'export', 'homelab', '--client', 'k3s', '--out', 'copy']);
     expect(await revoke('k3s')).toMatchObject({ serials: [serialOf(third)] });
     // Without the hosts, which exist in the lab only.
     const rows = await listIssuedClients(open(), Date.now());

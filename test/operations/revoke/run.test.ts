@@ -43,7 +43,10 @@ async function choose(options: Partial<RevokeOptions> = {}) {
   const request = await build(options, CLIENTS, false, (text) => printed.push(text));
   const opened = new ClusterState(home.paths.state, 'lab');
   await request.operation?.open?.(opened);
-  const { certificates = [], pair } = opened.revocation ?? {};
+  const { certificates = [] } = opened.revocation ?? {};
+  await opened.clients.deleteRevoked();
+  await request.operation?.begin?.({ state: opened } as never, new Map());
+  const pair = await opened.clients.readRevoked();
   const nameOf = (serial: string) => Object.keys(leaves).find((name) => infoOf(name as 'root').serial === serial);
   const { notes } = await runAround(request, ['declined']);
   expect(printed).toEqual(options.dryRun ? notes : []);
@@ -75,15 +78,21 @@ describe('certs revoke', () => {
     expect(await choose({ certificate: [at('first')] })).toEqual({ revoked: 'first', notes: [] });
   });
 
-  it('spares the new certificate of an earlier run until it is exported or named', async () => {
+  it('spares the new certificate of an unfinished run until it is exported or named', async () => {
     for (const name of ['first', 'second'] as const) await state.clients.save(leaves[name]);
     const { serial, fingerprint } = infoOf('first');
     const revoked = [{ serial, fingerprint, client: 'app', at: 1, authorities: [] }];
     await state.saveResolved({ token: '', versions: {}, revoked });
-    const { notes, ...spared } = await choose({ dryRun: true });
-    expect(spared).toEqual({ revoked: '' });
-    expect(notes).toEqual([expect.stringMatching(/^The certificates that app had are revoked already.*app\.pem$/)]);
     const chosen = { revoked: 'second', tried: 'second', notes: [] };
+    expect(await choose(), 'after a finished run').toEqual(chosen);
+    await state.operations.begin({
+      kind: 'revocation',
+      command: '',
+      begunAt: 1,
+      members: [],
+      decided: { client: 'app' },
+    });
+    expect(await choose({ dryRun: true })).toEqual({ revoked: '', notes: [] });
     expect(await choose({ certificate: [at('first'), at('second')] })).toEqual(chosen);
     await state.clientLog.add(leaves.second.certificatePem, 'k3s on pi1');
     expect(await choose()).toEqual(chosen);
