@@ -238,6 +238,16 @@ export class Host {
     await this.kill();
   }
 
+  /** Cuts the power and boots a freshly written disk. The address and the SSH host key stay. */
+  async reflash(): Promise<void> {
+    await this.kill();
+    await unmountUnder(this.#root);
+    await rm(this.#settings.folder, { recursive: true, force: true });
+    await this.install();
+    await this.boot();
+    await this.settled();
+  }
+
   /** Removes the host for good. */
   async remove(): Promise<void> {
     await this.kill();

@@ -1,0 +1,57 @@
+/**
+ * Features in combination: a seed draws a sequence of operations and faults, and the same invariants are checked after each step.
+ * ETCD_WIZARD_TEST_STEPS=12 draws that many steps from a new seed and prints it; ETCD_WIZARD_TEST_SEED repeats a seed.
+ */
+import { afterAll, expect, it } from 'vitest';
+import { chooseSeed, createRandom } from '../doctor/measures/random.ts';
+import { Cluster } from './life-cycle/cluster.ts';
+import { type Fault, runWithFault } from './life-cycle/faults.ts';
+import { expectInvariants } from './life-cycle/invariants.ts';
+import { exportPack, FEATURES, STEPS, type StepContext } from './life-cycle/steps.ts';
+
+const asked = Number(process.env.ETCD_WIZARD_TEST_STEPS ?? 0);
+const seed = chooseSeed(asked > 0);
+const random = createRandom(seed);
+// The short run always has every feature on, and ends with the step that depends on all of them.
+const features = (['users', 'alerts', 'copies'] as const).filter(() => asked === 0 || random.below(3) > 0);
+const drawn = Array.from({ length: asked || 2 }, () => random.pick(Object.keys(STEPS)));
+const steps = asked > 0 ? drawn : [...drawn, 'fire'];
+
+let cluster: Cluster;
+afterAll(() => cluster?.stop());
+
+/** Two of three commands meet a fault. */
+function drawFault(): Fault | undefined {
+  const kind = random.pick(['none', 'kill', 'power']);
+  const after = 1 + random.below(random.pick([3, 12]));
+  const host = random.pick(cluster.members);
+  return kind === 'none' ? undefined : { after, ...(kind === 'power' && { host }) };
+}
+
+it(
+  `keeps its data and its promises through ${steps.join(', ')} (seed ${seed})`,
+  async () => {
+    const begun = Date.now();
+    const log = (text: string) =>
+      asked > 0 && process.stderr.write(`seed ${seed}, ${Math.round((Date.now() - begun) / 1000)} s: ${text}\n`);
+    cluster = await Cluster.start();
+    const createContext = (draw: () => Fault | undefined): StepContext => ({
+      cluster,
+      random,
+      change: async (...args) => void log(`${args.join(' ')}: ${await runWithFault(cluster, args, draw())}`),
+    });
+    await cluster.run('replay', 'homelab', '--yes');
+    for (const feature of features) await FEATURES[feature](createContext(() => undefined));
+    await exportPack(cluster);
+    for (const step of steps) {
+      log(`── ${step}`);
+      cluster.startWriting();
+      await STEPS[step]?.(createContext(drawFault));
+      // As a user does whom the wizard tells so. A later fire fails if it did not.
+      if ((await expectInvariants(cluster)).isPackOutdated) await exportPack(cluster);
+    }
+    expect(cluster.acknowledged.length).toBeGreaterThan(steps.length);
+    log(`passed, with ${cluster.acknowledged.length} acknowledged writes`);
+  },
+  (3 + 3 * steps.length) * 60_000,
+);

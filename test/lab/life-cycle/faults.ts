@@ -1,0 +1,67 @@
+/** Runs a command with a fault in the middle, then finishes the job with the command that the wizard prints. */
+import { expect } from 'vitest';
+import type { ClusterHealth } from '../../../src/health/types.ts';
+import { type Result, sleep } from '../../setup/process.ts';
+import type { Host } from '../host.ts';
+import { errorOf } from '../interruption.ts';
+import type { Cluster } from './cluster.ts';
+
+export interface Fault {
+  /** The host that loses power; without one the command is killed. */
+  host?: Host;
+  /** After this many events of actions. A shorter run ends undisturbed. */
+  after: number;
+}
+
+/** A host stays away until the command ends, or this long. */
+const OUTAGE_MS = 15_000;
+
+/** @returns what happened, for the log */
+export async function runWithFault(cluster: Cluster, args: readonly string[], fault?: Fault): Promise<string> {
+  const running = cluster.lab.controller.start([...args, '--yes', '--json'], { env: cluster.env });
+  let injected: Promise<void> | undefined;
+  let output = '';
+  running.child.stdout?.on('data', (chunk: Buffer) => {
+    output += chunk.toString();
+    if (fault === undefined || output.split('{"type":"action"').length <= fault.after) return;
+    injected ??= (async () => {
+      if (fault.host === undefined) return void running.child.kill('SIGKILL');
+      await fault.host.kill();
+      await Promise.race([running.done, sleep(OUTAGE_MS)]);
+      await fault.host.boot();
+    })();
+  });
+  const result = await running.done;
+  await injected;
+  if (injected === undefined) {
+    expect(result, `${args.join(' ')}\n${result.stdout}${result.stderr}`).toMatchObject({ code: 0 });
+    return 'undisturbed';
+  }
+  const what = `${fault?.host ? `${fault.host.name} lost power` : 'killed'} after ${fault?.after} events`;
+  // A host that is back needs a moment to rejoin, as its owner would expect.
+  if (fault?.host) await fault.host.sh('timeout 20 systemctl is-system-running --wait; sleep 2');
+  const command = await findNextCommand(cluster, result, fault?.host === undefined);
+  if (command === undefined) return `${what}, too late`;
+  await cluster.run(...command.split(' ').slice(1), '--yes');
+  return `${what}, finished by ${command}`;
+}
+
+/** `health`, `plan` and `certs list` must agree on it. @returns undefined if the run got to its end */
+async function findNextCommand(cluster: Cluster, result: Result, isKilled: boolean): Promise<string | undefined> {
+  const run = (...args: string[]) => cluster.lab.run(args, { env: cluster.env });
+  const { unfinished = [] }: ClusterHealth = JSON.parse((await run('health', 'homelab', '--once', '--json')).stdout);
+  const commands = unfinished.map(({ command }) => command);
+  if (result.code === 0) {
+    // Without one of its hosts an uninstall does the others, and says that it is not done.
+    expect(commands.filter((command) => !result.stdout.includes(command))).toEqual([]);
+  } else if (!isKilled) {
+    const printed = errorOf(result).next.findLast((line) => line.startsWith('etcd-wizard '));
+    expect(printed, result.stdout).toBeDefined();
+    return printed;
+  }
+  expect(commands.length).toBeLessThan(2);
+  for (const command of commands)
+    for (const { stdout, stderr } of await Promise.all([run('plan', 'homelab'), run('certs', 'list', 'homelab')]))
+      expect(stdout + stderr).toContain(command);
+  return commands[0];
+}

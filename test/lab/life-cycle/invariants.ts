@@ -1,0 +1,49 @@
+/** What must hold after every step, whatever came before it. */
+import { expect } from 'vitest';
+import { expectAllWell } from '../all-well.ts';
+import type { Host } from '../host.ts';
+import { type Cluster, STATE } from './cluster.ts';
+
+const listNames = (hosts: readonly { name: string }[]): string[] => hosts.map(({ name }) => name).sort();
+
+/** @returns whether `health` calls the newest pack out of date */
+export async function expectInvariants(cluster: Cluster): Promise<{ isPackOutdated: boolean }> {
+  const { lab, members, features, version } = cluster;
+  const health = await expectAllWell(lab, 'homelab');
+  expect(health.unfinished).toBeUndefined();
+  expect(listNames(health.members)).toEqual(listNames(members));
+  if (version) expect(health.members.map(({ sample }) => sample.version)).toEqual(members.map(() => version));
+
+  const acknowledged = [...cluster.acknowledged];
+  const read = await cluster.etcdctl(['get', 'written/', '--prefix', '--keys-only']);
+  expect(read, read.stderr).toMatchObject({ code: 0 });
+  const stored = new Set(read.stdout.split('\n'));
+  expect(
+    acknowledged.filter((key) => !stored.has(key)),
+    'lost writes',
+  ).toEqual([]);
+
+  const listAccepting = async (pair: string, key: string) => {
+    const results = members.map((host) => cluster.etcdctl(['get', key], { pair, hosts: [host] }));
+    return listNames((await Promise.all(results)).flatMap(({ code }, index) => (code === 0 && members[index]) || []));
+  };
+  const laptop = `${STATE}/clients/laptop.pem`;
+  expect(await listAccepting(laptop, '/app/key'), 'members that accept the client').toEqual(listNames(members));
+  expect(await listAccepting(laptop, '/other'), 'members without limits').toEqual(
+    features.users ? [] : listNames(members),
+  );
+  const accepting = await Promise.all(cluster.revoked.map((pair) => listAccepting(pair, '/app/key')));
+  expect(accepting.flat(), 'members that accept a revoked certificate').toEqual([]);
+
+  for (const host of members) expect(await readFeatures(host), host.name).toEqual({ ...features, users: undefined });
+  return { isPackOutdated: health.remarks.some((remark) => remark.includes('is out of date')) };
+}
+
+async function readFeatures(host: Host) {
+  const succeeds = async (script: string) => (await host.exec(script)).code === 0;
+  return {
+    alerts: await succeeds('systemctl is-active etcd-wizard-notify.timer'),
+    snapshots: await succeeds('systemctl is-active etcd-wizard-snapshot.timer'),
+    copies: await succeeds('grep -q "^copy_to=" /etc/etcd-wizard/snapshots/settings'),
+  };
+}
