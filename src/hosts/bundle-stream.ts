@@ -14,7 +14,7 @@ interface FileSet {
   version?: { name: string; mode: number; owner?: string; group?: string };
 }
 
-/** The first target folder. The stream is unpacked in its file system. */
+/** The first target folder. Users other than root unpack the stream in its file system. */
 export function getUnpackFolder(bundle: FileBundle): string {
   return setsOf(bundle)[0]?.folder ?? bundle.folders[0]?.path ?? bundle.backupFolder ?? '/';
 }

@@ -3,23 +3,40 @@
  * So a script enters the folder first, and then uses only names below ".". It needs `fail MESSAGE`, which ends the script.
  *
  * - `enter FOLDER` changes to it. Only links that root (or this user) owns are followed.
- * - `fresh NAME` makes a closed folder in the present one, and enters it.
- * - `reach FILE` does so with the file's folder, and opens the file as /proc/self/fd/3: chown and chmod then change this very file.
+ * - `enter_or_create FOLDER UMASK` also creates the missing parts of the path. It returns 1 if it cannot.
+ * - `enter_own NAME` changes to a folder in the present one, which must belong to this user and must not be a link.
+ * - `fresh NAME` creates a private folder in the present one, and enters it.
+ * - `reach FILE` enters the file's folder, and opens the file as /proc/self/fd/3: chown and chmod then change this very file.
  */
 export const ENTER = `
 enter() {
+  set -- "\${1:-/}"
   cd -P -- "$1" || fail "$1 cannot be entered"
   # Without a link on the way there is nothing to check.
   [ "$PWD" = "$1" ] || { cd / && walk "$1" && [ -z "$leaf" ]; } || fail "$1 cannot be entered"
+}
+enter_or_create() {
+  existing=\${1:-/} absent=
+  while [ ! -d "$existing" ]; do absent=/\${existing##*/}$absent existing=\${existing%/*}; existing=\${existing:-/}; done
+  enter "$existing"
+  while [ -n "$absent" ]; do
+    absent=\${absent#/}; child=\${absent%%/*}; absent=\${absent#"$child"}
+    (umask "$2"; mkdir -- "./$child") || [ -d "./$child" ] || return 1
+    enter "\${PWD%/}/$child"
+  done
 }
 reach() {
   cd / && walk "$1" && [ -n "$leaf" ] && [ -f "$leaf" ] || fail "$1 is gone"
   exec 3<"$leaf"
   [ "$(readlink /proc/self/fd/3)" = "\${PWD%/}/\${leaf#./}" ] || fail "$1 was exchanged meanwhile"
 }
-fresh() {
+enter_own() {
   here=\${PWD%/}/$1
-  (umask 077; mkdir -- "./$1") && cd -P -- "./$1" && [ "$PWD" = "$here" ] && [ -O . ] || fail "$here cannot be made"
+  cd -P -- "./$1" && [ "$PWD" = "$here" ] && [ -O . ] || fail "$here was replaced by another account"
+}
+fresh() {
+  (umask 077; mkdir -- "./$1") || fail "\${PWD%/}/$1 cannot be made"
+  enter_own "$1"
 }
 # walk PATH: one part after another. At a file it stays in its folder, and sets leaf.
 walk() {

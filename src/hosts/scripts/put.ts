@@ -2,8 +2,11 @@ import { ENTER } from './enter.ts';
 import { LOCK_LOST } from './lock.ts';
 
 /**
- * Writes a bundle to a host. The files come as one tar stream on standard input. $1 is the first target folder; the stream is unpacked in
- * its nearest existing ancestor.
+ * Writes a bundle to a host. The files come as one tar stream on standard input. Root unpacks it in /run, where no other account can
+ * change the manifest or the final script. Other users (`try`) unpack it in the nearest existing ancestor of $1, the first target folder.
+ *
+ * A target folder may belong to another account. Files for it are prepared in a private folder there, and the script works only from
+ * inside that folder.
  *
  * Order: unpack, verify checksums, create folders, stage beside the targets, back up, fsync, rename. Nothing changes before the first
  * rename, and each rename is atomic. Renames use `mv FILE… FOLDER`: unlike `mv A B` it replaces a link to a folder instead of moving into
@@ -51,8 +54,8 @@ full() {
 # sweep: removes leftovers of ended runs from this folder.
 sweep() {
   set +f
-  for left in ./.etcd-wizard.*; do
-    [ -e "$left" ] || continue
+  for left in ./.etcd-wizard.[0-9]*; do
+    [ -O "$left" ] || continue
     pid=\${left#./.etcd-wizard.}; since=\${pid#*.}; since=\${since%%.*}; pid=\${pid%%.*}
     ticks=
     if [ -d /proc/self ]; then started "$pid"; else kill -0 "$pid" 2>/dev/null && ticks=$since; fi
@@ -60,10 +63,20 @@ sweep() {
   done
   set -f
 }
-${ENTER}# folder PATH: creates it with its parents if it is missing.
-folder() {
-  [ -d "$1" ] && return
-  (umask 022; mkdir -p -- "$1") || full "\${1%/*}" "$1 cannot be made"
+${ENTER}# folder PATH: enters it, and creates it with its parents if it is missing.
+folder() { enter_or_create "$1" 022 || full "$PWD" "$1 cannot be made"; }
+# private NAME: creates and enters a staging folder, which is removed at the end.
+private() {
+  sweep
+  mkdir -- "./$1" || full "$PWD" "$PWD cannot be written to"
+  staged=$staged$NL\${PWD%/}/$1
+  enter_own "$1"
+}
+# enter_versioned PATH: versions are switched by paths below it, which no other account may be able to redirect.
+enter_versioned() {
+  enter "$1"
+  [ -O . ] || fail "$1 belongs to another account"
+  [ ! -h .versions ] || fail "$1/.versions is a link"
 }
 # own MODE OWNER GROUP FILE...
 own() {
@@ -82,22 +95,21 @@ flush() {
     *) printf '%s\\n' "$said" >&2; full "$PWD" "the files cannot be written to the disk" ;;
   esac
 }
-# plain NAME: fails unless a rename can replace NAME: it must be missing, a file or a link.
+# plain NAME: fails unless a rename can replace NAME in the parent folder: it must be missing, a file or a link.
 plain() {
-  if [ -h "$1" ] || [ -f "$1" ] || [ ! -e "$1" ]; then return; fi
-  [ -d "$1" ] && fail "$PWD/\${1#./} is a folder where a file has to be"
-  fail "$PWD/\${1#./} is not a regular file"
+  if [ -h "../$1" ] || [ -f "../$1" ] || [ ! -e "../$1" ]; then return; fi
+  [ -d "../$1" ] && fail "\${PWD%/*}/$1 is a folder where a file has to be"
+  fail "\${PWD%/*}/$1 is not a regular file"
 }
 
 step 'unpacking'
+[ ! -O /run ] || anchor=/run
 while [ ! -d "$anchor" ]; do anchor=\${anchor%/*}; anchor=\${anchor:-/}; done
 trap 'cleanup; exit 143' HUP INT TERM
 enter "$anchor"
-sweep
-stage=$PWD/$me
-mkdir -- "$stage" || full "$PWD" "$PWD cannot be written to"
-staged=$stage
-(cd "$stage" && tar -xmof -) || full "$stage" 'the files could not be unpacked'
+private "$me"
+stage=$PWD
+tar -xmof - || full "$stage" 'the files could not be unpacked'
 manifest=$stage/manifest
 # Files that are on this host already are copied into the stage, where their checksums are verified, too.
 step 'copying what is there'
@@ -121,28 +133,22 @@ step 'making folders'
 while IFS=$TAB read -r kind mode owner group path; do
   [ "$kind" = folder ] || continue
   folder "$path"
-  enter "$path"
   own "$mode" "$owner" "$group" .
 done <"$manifest"
 
 step 'staging'
 set --
-work=
 while IFS=$TAB read -r kind a b c d; do
-  case $kind in
-    set | own | end) [ -z "$work" ] || { (cd "./$work" && own "$mode" "$owner" "$group" "$@") || exit 70; set --; } ;;
-  esac
+  case $kind in set | own | end) [ $# -eq 0 ] || { own "$mode" "$owner" "$group" "$@"; set --; } ;; esac
   case $kind in
     set)
       folder "$c"
-      enter "$c"
-      sweep
-      work=$me.s
-      staged=$staged$NL$PWD/$work
-      mv -- "$stage/$a" "./$work" || full "$PWD" "nothing can be written to $PWD"
+      private "$me.s"
+      # mv would keep the SELinux label of /run.
+      cp -R -- "$stage/$a/." . || full "$PWD" "nothing can be written to $c"
       ;;
     own) mode=$a owner=$b group=$c ;;
-    file) plain "./$a"; set -- "$@" "./$a" ;;
+    file) plain "$a"; set -- "$@" "./$a" ;;
   esac
 done <"$manifest"
 
@@ -235,7 +241,7 @@ at=
 while IFS=$TAB read -r kind a b c d e f; do
   case $kind in set | end) [ -z "$at" ] || { IFS=$NL; version "$want" "$vmode" "$vowner" "$vgroup" "$@"; set --; at=; } ;; esac
   case $kind in
-    set) [ "$b" = version ] && { at=$c; enter "$c"; } ;;
+    set) [ "$b" = version ] && { at=$c; enter_versioned "$c"; } ;;
     version) want=$a vmode=$b vowner=$c vgroup=$d ;;
     file) [ -z "$at" ] || set -- "$@" "./$a" ;;
   esac
@@ -276,11 +282,14 @@ set --
 at=
 while IFS=$TAB read -r kind a b c d; do
   case $kind in
-    set | end) [ $# -eq 0 ] || mv -f -- "$@" . || fail "not every file in $PWD could be renamed"; set -- ;;
+    set | end) [ $# -eq 0 ] || mv -f -- "$@" .. || fail "not every file in $at could be renamed"; set -- ;;
   esac
   case $kind in
-    set) type=$b; enter "$c"; [ "$type" = files ] || switch ;;
-    file) [ "$type" = files ] && set -- "$@" "./$me.s/$a" ;;
+    set)
+      type=$b at=$c
+      if [ "$type" = files ]; then enter "$c"; enter_own "$me.s"; else enter_versioned "$c"; switch; fi
+      ;;
+    file) [ "$type" = files ] && set -- "$@" "./$a" ;;
   esac
 done <"$manifest"
 IFS=$NL
@@ -290,7 +299,8 @@ while IFS=$TAB read -r kind gone; do
   [ "$kind" = remove ] && [ -d "\${gone%/*}" ] || continue
   enter "\${gone%/*}"
   rm -f -- "./\${gone##*/}" || fail "$gone cannot be removed"
-  cd / && rmdir -- "\${gone%/*}" 2>/dev/null
+  emptied=\${PWD##*/}
+  [ -h "\${gone%/*}" ] || { cd -P .. && rmdir -- "./$emptied" 2>/dev/null; }
 done <"$manifest"
 
 after=

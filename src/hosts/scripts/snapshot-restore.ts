@@ -14,7 +14,7 @@ shift 5
 away() { cd -P .. && rm -rf -- "./\${work##*/}"; }
 fail() { printf '%s\\n' "@! $1" >&2; [ -z "$made" ] || away; exit 70; }
 made=
-${ENTER}mkdir -p -- "\${work%/*}" && enter "\${work%/*}" && rm -rf -- "./\${work##*/}" && fresh "\${work##*/}" || exit 70
+${ENTER}enter_or_create "\${work%/*}" 022 && rm -rf -- "./\${work##*/}" && fresh "\${work##*/}" || exit 70
 made=yes
 trap 'away; exit 143' HUP INT TERM PIPE
 umask 077
@@ -41,8 +41,7 @@ ${ENTER}[ -d "$work" ] && enter "$work" && [ -O . ] && [ -e ready ] || fail 'the
 exec 4<.
 new=/proc/self/fd/4
 for folder in "$data" \${log:+"$log"}; do
-  [ -d "$folder" ] || (umask 077; mkdir -p -- "$folder") || fail "$folder cannot be made"
-  enter "$folder"
+  enter_or_create "$folder" 077 || fail "$folder cannot be made"
   [ ! -e member ] || fail "$folder is not empty"
   chown -h etcd:etcd . || fail 'the owner cannot be set'
 done

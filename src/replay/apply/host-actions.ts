@@ -4,6 +4,7 @@ import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import { adviseOnDisks, parseTiming } from '../../etcd/tuning.ts';
 import { measureFsync } from '../../hosts/disk.ts';
+import { ENTER } from '../../hosts/scripts/enter.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
@@ -21,25 +22,32 @@ rc-update -q -a delete -- "$1"
 rc-service --ifexists -- "$1" status >/dev/null 2>&1
 [ $? -eq 3 ]`;
 
-/** Never deletes or overwrites. Of a mount point only the contents are moved. */
+/** Never deletes or overwrites. Of a mount point only the contents are moved. Both parent folders may belong to other accounts. */
 const MOVE_ASIDE = `set -eu
-umask 077
+fail() { printf '%s\\n' "$1" >&2; exit 1; }
+${ENTER}from=./\${1##*/} to=\${2##*/}
 [ -e "$1" ] || exit 0
-[ ! -e "$2" ] || { printf '%s\\n' "$2 is there already" >&2; exit 1; }
-mkdir -p -- "\${2%/*}"
+[ ! -e "$2" ] || fail "$2 is there already"
+enter_or_create "\${2%/*}" 077 || exit 1
+exec 4<.
+device=$(stat -c %d .)
+free=$(df -Pk . | { read -r head; read -r source size used free rest; printf '%s\\n' "$free"; })
+enter "\${1%/*}"
 # On another file system it is copied, and half a copy helps nobody.
-if [ "$(stat -c %d -- "$1")" != "$(stat -c %d -- "\${2%/*}")" ]; then
-  needed=$(du -sk -- "$1" | cut -f 1)
-  free=$(df -Pk -- "\${2%/*}" | { read -r head; read -r source size used free rest; printf '%s\\n' "$free"; })
-  [ "\${free:-0}" -gt "$needed" ] || { printf '%s\\n' "@! $free $needed" >&2; exit 1; }
+if [ "$(stat -c %d "$from")" != "$device" ]; then
+  needed=$(du -sk "$from" | cut -f 1)
+  [ "\${free:-0}" -gt "$needed" ] || fail "@! $free $needed"
 fi
 # Files of an overlay may have another device than their folder and are mounted nowhere.
-mounted() { [ -d "$1" ] && [ ! -h "$1" ] && [ "$(stat -c %d -- "$1")" != "$(stat -c %d -- "\${1%/*}/.")" ]; }
-mounted "$1" || exec mv -- "$1" "$2"
-mkdir -- "$2"
-for entry in "$1"/* "$1"/.[!.]*; do
-  case $entry in */lost+found | */.etcd-wizard.disk) continue ;; esac
-  [ ! -e "$entry" ] && [ ! -h "$entry" ] || mv -- "$entry" "$2/"
+mounted() { [ -d "$1" ] && [ ! -h "$1" ] && [ "$(stat -c %d "$1")" != "$(stat -c %d .)" ]; }
+mounted "$from" || exec mv -T "$from" "/proc/self/fd/4/$to"
+enter "\${2%/*}"
+fresh "$to"
+exec 4<.
+enter "$1"
+for entry in ./* ./.[!.]*; do
+  case $entry in ./lost+found | ./.etcd-wizard.disk) continue ;; esac
+  [ ! -e "$entry" ] && [ ! -h "$entry" ] || mv "$entry" /proc/self/fd/4/
 done`;
 
 /** Moving to another file system copies everything: gigabytes, possibly to an SD card. */

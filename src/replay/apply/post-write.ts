@@ -48,13 +48,17 @@ export function buildPostWriteScript(
     // A failure is ignored: etcd may run all the same, and SELinux denials show if it does not.
     ...(relabel ? [`restorecon -R -- ${relabel.map(quote).join(' ')} || true`] : []),
     ...(waitingFile !== undefined && has(confFile) ? [getBackupCommand(confFile, backupFolder)] : []),
-    ...disks.map((disk) => `: >>${quote(getDiskFile(disk))}`),
+    ...disks.map(getMarkDiskCommand),
     ...(enable ? [getEnableCommand(unit)] : []),
     ...(enable || kubeletChanged || newUnit || newDisks ? [getReloadCommand(unit, unitFile)] : []),
     ...(kubeletChanged ? [`systemctl restart ${unit}`] : []),
   ];
   return steps.length === 0 ? undefined : steps.map((step) => `{ ${step}; }`).join(' && ');
 }
+
+/** etcd may own the disk's root folder. With `set -C` the shell creates nothing through a link. */
+const getMarkDiskCommand = (disk: string): string =>
+  `[ -e ${quote(getDiskFile(disk))} ] || (set -C; : >${quote(getDiskFile(disk))})`;
 
 /** Backs up the active manifest, which is replaced only when the member starts. */
 function getBackupCommand(path: string, backupFolder: string): string {

@@ -6,6 +6,7 @@
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { ENTER } from '../../hosts/scripts/enter.ts';
 import { STARTS_AT_BOOT } from '../../hosts/scripts/starts-at-boot.ts';
 import type { Action, ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
@@ -34,10 +35,19 @@ free=$(df -Pk -- "$into" | sed -n '$s/^[^ ]* *[0-9]* *[0-9]* *\\([0-9]*\\).*/\\1
 
 /** Into the folder that is still there (a mount point), else as a whole. Overwrites nothing. */
 const MOVE_BACK = `set -eu
-[ -e "$2" ] || exit 0
-[ -d "$1" ] || exec mv -- "$2" "$1"
-for entry in "$2"/* "$2"/.[!.]*; do
-  [ ! -e "$entry" ] && [ ! -h "$entry" ] || [ -e "$1/\${entry##*/}" ] || mv -- "$entry" "$1/"
+fail() { printf '%s\\n' "$1" >&2; exit 1; }
+${ENTER}[ -e "$2" ] || exit 0
+if [ ! -d "$1" ]; then
+  enter "\${1%/*}"
+  exec 4<.
+  enter "\${2%/*}"
+  exec mv -T "./\${2##*/}" "/proc/self/fd/4/\${1##*/}"
+fi
+enter "$1"
+exec 4<.
+enter "$2"
+for entry in ./* ./.[!.]*; do
+  [ ! -e "$entry" ] && [ ! -h "$entry" ] || [ -e "/proc/self/fd/4/$entry" ] || mv "$entry" /proc/self/fd/4/
 done`;
 
 const IS_ENABLED = `${STARTS_AT_BOOT}starts_at_boot "$1"`;

@@ -1,6 +1,15 @@
 /** What is in the way is moved, never deleted: by the real script, also off a disk that is mounted there. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  lchownSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createLocalTransport } from '../../../src/hosts/local.ts';
@@ -52,6 +61,22 @@ describe.runIf(process.getuid?.() === 0).each(shells())('moveAside under $name',
       code: 'remote',
       evidence: [expect.stringContaining('there already')],
     });
+    expect(readdirSync(from()).sort()).toEqual(['.hidden file', 'member']);
+  });
+
+  it('moves nothing through a link of another account', async () => {
+    fill();
+    mkdirSync(join(folder, 'victim'));
+    for (const [link, target, what] of [
+      ['parent', 'data', join(folder, 'parent/member')],
+      ['aside', 'victim', from()],
+    ] as const) {
+      rmSync(join(folder, 'aside'), { recursive: true, force: true });
+      symlinkSync(target, join(folder, link));
+      lchownSync(join(folder, link), 54321, 54321);
+      await expect(move(what)).rejects.toMatchObject({ evidence: [expect.stringContaining('another account made')] });
+    }
+    expect(readdirSync(join(folder, 'victim'))).toEqual([]);
     expect(readdirSync(from()).sort()).toEqual(['.hidden file', 'member']);
   });
 
