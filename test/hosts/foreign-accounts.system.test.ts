@@ -1,15 +1,29 @@
 /** What another account of a host can put in root's way: programs named etcd, links, and folders with odd names. */
-import { chownSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  chownSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { measureFsync } from '../../src/hosts/disk.ts';
-import { gatherFacts } from '../../src/hosts/facts.ts';
+import { gatherFacts, inspectHost } from '../../src/hosts/facts.ts';
 import { createLocalTransport } from '../../src/hosts/local.ts';
 import { FIND_TOOLS } from '../../src/hosts/scripts/etcd-tools.ts';
 import { SD_CARDS } from '../../src/hosts/scripts/facts-hardware.ts';
 import { PLACE_DATA } from '../../src/hosts/scripts/snapshot-restore.ts';
 import { CORRECT_MODES } from '../../src/replay/apply/files.ts';
 import { run } from '../setup/process.ts';
+import { file, put, versioned } from './bundles.ts';
 import { createFolderPerTest, folder, prependPath } from './shells.ts';
 
 /** Has no name and owns nothing on this machine. */
@@ -47,7 +61,8 @@ describe.runIf(process.getuid?.() === 0)('root', () => {
     const find = (PATH = process.env.PATH ?? '', before = '') => {
       const places = FIND_TOOLS.replaceAll('/proc/[0-9]*', `${folder}/proc/[0-9]*`)
         .replace('| /proc/*)', `| ${folder}/proc/*)`)
-        .replaceAll('/var/lib/containerd/', `${folder}/images/`);
+        .replaceAll('/etc/kubernetes/', `${folder}/`)
+        .replaceAll('/run/', `${folder}/`);
       const end = 'find_tools "$1" || { echo "$missing"; exit 71; }; plain "$etcdctl"';
       return run('sh', ['-c', `set -u\n${before}\n${places}\n${end}`, 'sh', at('data')], { env: { PATH } });
     };
@@ -65,21 +80,28 @@ describe.runIf(process.getuid?.() === 0)('root', () => {
       expect(stdout).toMatch(/^--data-dir 2 2\d{9}\n$/);
     });
 
-    it('in images that no container uses, and starts those without rights and network', async () => {
-      const bin = 'images/io.containerd/snapshots/7/fs/usr/local/bin';
-      mkdirSync(at(bin), { recursive: true });
+    it('in no image but the member’s, and starts those without rights and network', async () => {
+      const bin = 'image/usr/local/bin';
+      for (const each of [bin, 'bin', 'manifests']) mkdirSync(at(each), { recursive: true });
+      program(
+        'bin/ctr',
+        `case $4 in list) echo example.org/etcd:1; echo example.org/other:1 ;; mount) cp -R ${at('image')}/. "$8" ;; esac`,
+      );
+      const PATH = `${at('bin')}:${process.env.PATH}`;
       // The test's own network has loopback alone, too, but as another one.
       const status = 'sed -n "s/^\\(CapEff\\|CapPrm\\|NoNewPrivs\\):.//p" /proc/self/status';
       for (const name of ['etcd', 'etcdctl'])
         program(`${bin}/${name}`, `echo --data-dir $(id -u) $(id -G) $(readlink /proc/self/ns/net) $(${status})`);
-      const { stdout } = await find();
+      expect(await find(PATH), 'without a manifest').toMatchObject({ code: 71 });
+      writeFileSync(at('manifests/etcd.yaml'), 'spec:\n  containers:\n    - image: example.org/etcd:1\n');
+      const { stdout } = await find(PATH);
       const [, account, groups, network, ...rights] = stdout.trim().split(' ');
       expect(account, stdout).toMatch(/^2\d{9}$/);
       expect(groups).toBe(account);
       expect(network).toMatch(/^net:/);
       expect(network).not.toBe((await run('readlink', ['/proc/self/ns/net'])).stdout.trim());
       expect(rights).toEqual(['0000000000000000', '0000000000000000', '1']);
-      expect(await find(undefined, 'needs_network=yes'), 'of no use there').toMatchObject({ code: 71 });
+      expect(await find(PATH, 'needs_network=yes'), 'of no use there').toMatchObject({ code: 71 });
     });
 
     it('and starts them as root only if no other account can replace them', async () => {
@@ -110,6 +132,53 @@ PATH=\${PATH#*:}; exec dd "$@"`,
       restore();
     }
     expect(readFileSync(at('victim/file'), 'utf8')).toBe('root’s own');
+  });
+
+  // The owner of the target folder replaces whatever root stages there, right after that command.
+  it.each(['sha256sum', 'cp', 'chmod', 'sync'])(
+    'installs files safely if the stage is replaced at %s',
+    async (name) => {
+      mkdirSync(at('bin'));
+      writeFileSync(at('victim/after'), `: >${at('ran')}`);
+      writeFileSync(at('victim/manifest'), 'end\n');
+      program(
+        `bin/${name}`,
+        `PATH=\${PATH#*:}; ${name} "$@" || exit
+for each in ${at('theirs')}/.etcd-wizard.*; do
+  [ ! -d "$each" ] || [ -h "$each" ] || { mv "$each" ${at('theirs/taken')}$$; ln -s ${at('victim')} "$each"; }
+done`,
+      );
+      const restore = prependPath(at('bin'));
+      const files = [file('theirs/file', 'new', { mode: 0o666, owner: String(STRANGER) })];
+      await put({ files, after: ':' })
+        .catch((error) => expect(error.why).toContain('replaced by another account'))
+        .finally(restore);
+      expect(statSync(at('victim/file'))).toMatchObject({ uid: 0, mode: 0o100600 });
+      expect(readdirSync(at('victim')).sort()).toEqual(['after', 'file', 'manifest']);
+      expect(existsSync(at('ran'))).toBe(false);
+    },
+  );
+
+  it('creates no folders and removes no old versions through another account’s link', async () => {
+    mkdirSync(at('ssl'));
+    for (const link of ['theirs/link', 'ssl/.versions']) symlinkSync('../victim', at(link));
+    await give('theirs/link', 'ssl/.versions');
+    await expect(put({ files: [file('theirs/link/new/file', '')] })).rejects.toThrow('could not be installed');
+    await expect(put({ versioned: [versioned('v1', { key: '' })] })).rejects.toThrow('could not be installed');
+    expect(readdirSync(at('victim'))).toEqual(['file']);
+  });
+
+  it('reads static pods from the folder of a kubelet only if root runs it', async () => {
+    writeFileSync(at('victim/etcd.yaml'), 'name: etcd\n', { mode: 0o600 });
+    chmodSync(folder, 0o755);
+    copyFileSync('/bin/sh', at('kubelet'));
+    const findsPod = async (uid: number) => {
+      const kubelet = spawn(at('kubelet'), ['-c', 'read line', `--pod-manifest-path=${at('victim')}`], { uid });
+      const { records } = await inspectHost(local(), { discover: true }).finally(() => kubelet.kill());
+      await once(kubelet, 'exit');
+      return JSON.stringify(records).includes(at('victim/etcd.yaml'));
+    };
+    expect([await findsPod(STRANGER), await findsPod(0)]).toEqual([false, true]);
   });
 
   it('puts restored data into no folder to which another account’s link leads', async () => {

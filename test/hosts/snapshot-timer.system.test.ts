@@ -1,10 +1,11 @@
 /** The script by which a host saves its member's data, run under each shell of this machine with a fake etcdctl. */
 import { createHash } from 'node:crypto';
-import { chmod, chown, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, chown, lchown, mkdir, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import { parseSnapshotName } from '../../src/etcd/snapshot-file.ts';
+import { FIXED_PATH } from '../../src/hosts/scripts/path.ts';
 import { SNAPSHOT_SCRIPT } from '../../src/hosts/scripts/snapshot-timer.ts';
 import { readHostSnapshot } from '../../src/plan/snapshot-failure.ts';
 import { run } from '../setup/process.ts';
@@ -43,7 +44,8 @@ async function setUpHost(settings: Record<string, string | number> = {}): Promis
   const lines = Object.entries({ ...all, ...more }).map(([name, value]) => `${name}=${value}\n`);
   await writeFile(at('snapshots/settings'), lines.join(''));
   const script = SNAPSHOT_SCRIPT.replaceAll(SNAPSHOTS.folder, at('snapshots')).replaceAll('/run/', `${at('run')}/`);
-  await writeFile(at('snapshots/save.sh'), script);
+  // The PATH of the test has the tools of its shell.
+  await writeFile(at('snapshots/save.sh'), script.replace(FIXED_PATH, ''));
 }
 const save = (...args: string[]) =>
   run('sh', [at('snapshots/save.sh'), ...args], { env: { PATH: process.env.PATH ?? '' } });
@@ -55,7 +57,7 @@ afterAll(() => rm(host, { recursive: true, force: true }));
 describe.each(shells())('a host with $name', ({ use }) => {
   let undo: () => void;
   beforeAll(() => {
-    undo = use();
+    undo = use({ keepsPath: true });
   });
   afterAll(() => undo());
   beforeEach(() => setUpHost());
@@ -135,6 +137,22 @@ describe.each(shells())('a host with $name', ({ use }) => {
     expect(await last()).toMatch(reason);
     expect(readHostSnapshot(await last())?.path).toBe(join(folder, before[0] ?? ''));
     if (!reason.source.includes('Mount')) expect(await list()).toEqual(before);
+  });
+
+  it('runs no other programs from the folder of etcd', async () => {
+    await writeFile(at('programs/stat'), `#!/bin/sh\n: >${at('ran')}\n`, { mode: 0o755 });
+    expect(await save('first')).toMatchObject({ code: 0 });
+    await expect(stat(at('ran'))).rejects.toThrow('ENOENT');
+  });
+
+  it.runIf(process.getuid?.() === 0)('follows a link to its folder only if root owns the link', async () => {
+    await save('first');
+    await rename(at('backups'), at('moved'));
+    await symlink('moved', at('backups'));
+    expect(await save('now')).toMatchObject({ code: 0 });
+    await lchown(at('backups'), 1, 1);
+    expect((await save('now')).code).toBe(1);
+    expect(await last()).toMatch(/backups is a link that another account made/);
   });
 
   it.runIf(process.getuid?.() === 0)('saves nothing into the folder of another user', async () => {

@@ -15,6 +15,10 @@ const MAKE_CA = `umask 077; mkdir -p ${PKI} && cd ${PKI} && openssl req -x509 -n
 const FORGET = `cd /etc/systemd/system/kubelet.service.d && mv /etc/kubernetes/etcd-wizard/kubelet.yaml kubelet.yaml
   sed -i -e '/^# Written by etcd-wizard/d' -e "s,/etc/kubernetes/etcd-wizard,$PWD," /etc/kubernetes/manifests/etcd.yaml kubelet.yaml *.conf
   rm -r /etc/kubernetes/etcd-wizard /var/backups/etcd-wizard; systemctl daemon-reload; systemctl restart kubelet`;
+const STOP_CONTAINER = `mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd-wizard/
+  while grep -qsx etcd /proc/[0-9]*/comm; do sleep 0.5; done
+  other=/var/lib/containerd/io.containerd.snapshotter.v1.native/snapshots/0/fs/usr/local/bin; mkdir -p $other
+  for name in etcd etcdctl; do printf '#!/bin/sh\\necho --data-dir\\n' >$other/$name; chmod 755 $other/$name; done`;
 
 beforeAll(async () => {
   const { etcd } = await etcdBinaries('3.5');
@@ -61,8 +65,12 @@ it.skipIf(!hasKubelet)(
     expect(saved, saved.stdout + saved.stderr).toMatchObject({ code: 0 });
     expect(saved.stdout).toContain('"verified":true');
     const file = /"file":"([^"]+)"/.exec(saved.stdout)?.[1] ?? '';
+    // Without its container a member uses its image, and not the files of another container.
+    await lab.host(1).sh(STOP_CONTAINER);
     const restored = await lab.run(['snapshot', 'restore', 'pods', file, '--over', 'pods', '--yes']);
     expect(restored, restored.stdout + restored.stderr).toMatchObject({ code: 0 });
+    const left = 'ls -d /run/etcd-wizard-image.*; ctr -n k8s.io snapshots --snapshotter native list | grep /run/; true';
+    expect(await lab.host(1).sh(left)).toBe('');
   },
   300_000,
 );

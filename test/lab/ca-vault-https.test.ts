@@ -134,7 +134,7 @@ describeVault('Vault over https with an AppRole and its CA in a file', () => {
     const clock = '#!/bin/sh\n[ "$*" != +%s ] || set -- -d "4 years" +%s\nexec /bin/date "$@"\n';
     await host.write('/usr/local/later/date', clock, { mode: 0o755 });
     const dropIn = '/run/systemd/system/etcd-wizard-renewal.service.d/later.conf';
-    await host.write(dropIn, '[Service]\nEnvironment=PATH=/usr/local/later:/usr/sbin:/usr/bin:/sbin:/bin\n');
+    await host.write(dropIn, '[Service]\nBindReadOnlyPaths=/usr/local/later:/usr/local/sbin\n');
     const renew = () => host.sh('systemctl daemon-reload && systemctl start etcd-wizard-renewal');
     const [fingerprint, pid] = (await state()).split('\n');
     await renew();

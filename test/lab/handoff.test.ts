@@ -147,11 +147,14 @@ describe('handoff', () => {
     );
   });
 
-  it('etcdctl --install works for a user whose sudo needs a password', async () => {
+  it('etcdctl --install works for a user whose sudo needs a password, and runs only root’s etcdctl', async () => {
     const word = join(lab.controller.home, 'word');
     await writeFile(word, USERS.pat.password, { mode: 0o600 });
     const args = ['--install', '--user', 'pat', '--sudo-password-file', word, '--ssh-password-file', word, '--yes'];
+    await lab.host(1).sh('chown ann "$(command -v etcdctl)"');
     const done = await handoff('etcdctl', await profileOf('pat'), ...args);
+    await lab.host(1).sh('chown root "$(command -v etcdctl)"');
+    expect(done.stderr).toContain('pi2: not checked, because an account other than root can replace /');
     expect(done, done.stderr).toMatchObject({ code: 0 });
     expect(done.stderr).toContain('pi1: checked, "etcdctl endpoint health" works as pat');
   });

@@ -11,6 +11,8 @@ import { listMembers } from '../../etcd/members.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT, renderProfileScript } from '../../handoff/etcdctl.ts';
+import { LOCATE } from '../../hosts/scripts/path.ts';
+import { ROOT_ONLY } from '../../hosts/scripts/programs.ts';
 import type { FileBundle, RemoteFile, Transport } from '../../hosts/transport.ts';
 import { LOGIN_NAME } from '../../profile/names.ts';
 import type { Profile } from '../../profile/schema.ts';
@@ -21,13 +23,14 @@ import { gatherFileFacts, type Install, installOnHosts, isInstalled } from './in
 
 /** $1: login name. Prints its group; fails for an unknown account. */
 const GROUP_SCRIPT = 'id -gn -- "$1" 2>/dev/null';
-/** $1: login name, empty for root. Exit code 4: etcdctl is not installed. */
-const TEST_SCRIPT = `
-command -v etcdctl >/dev/null || exit 4
-work='. ${PROFILE_SCRIPT}; etcdctl endpoint health 2>&1'
+/** $1: login name, empty for root. Exit code 4: etcdctl is not installed; 71: another account can replace it, and its path is printed. */
+const TEST_SCRIPT = `${LOCATE}${ROOT_ONLY}
+etcdctl=$(locate etcdctl) || exit 4
+root_only "$etcdctl" || { printf '%s\\n' "$etcdctl"; exit 71; }
+work='. ${PROFILE_SCRIPT}; "$0" endpoint health 2>&1'
 cd /
-if [ -n "$1" ]; then exec su -s /bin/sh "$1" -c "$work"; fi
-exec env HOME=/root sh -c "$work"
+if [ -n "$1" ]; then exec su -s /bin/sh "$1" -c "$work" "$real"; fi
+exec env HOME=/root sh -c "$work" "$real"
 `;
 
 interface Account {
@@ -184,6 +187,11 @@ async function testEtcdctl(io: CommandIo, transport: Transport, user?: string): 
   const { code, stdout } = await transport.exec(TEST_SCRIPT, options);
   if (code === 4) {
     io.err(t`${transport.host}: not checked, there is no etcdctl (on Debian: apt install etcd-client).`);
+    return [];
+  }
+  if (code === 71) {
+    const path = cleanLine(stdout.toString().trim());
+    io.err(t`${transport.host}: not checked, because an account other than root can replace ${path}.`);
     return [];
   }
   if (code === 0) {

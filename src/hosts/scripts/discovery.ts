@@ -173,6 +173,8 @@ set +f
 pods=
 folders='/etc/kubernetes/manifests /var/lib/rancher/rke2/agent/pod-manifests'
 for pid in $kubelets; do
+  # Any account or container can name a process kubelet, and must not choose the files that root reads.
+  [ "$uid" != 0 ] || { grep -qs '^Uid:[[:space:]]*0[[:space:]]' "/proc/$pid/status" && [ "/proc/$pid/root/" -ef / ]; } || continue
   words=$(tr '=\\000' '\\n\\n' <"/proc/$pid/cmdline" 2>/dev/null)
   folders="$folders $(printf '%s\\n' "$words" | sed -n '/^--*pod-manifest-path$/{n;p;}')"
   for path in $(printf '%s\\n' "$words" | sed -n '/^--*config$/{n;p;}'); do

@@ -3,17 +3,55 @@
  * that owns nothing else: those of the member's container, and programs with another owner.
  */
 
+import { LOCATE } from './path.ts';
 import { ROOT_ONLY } from './programs.ts';
 
-export const FIND_TOOLS = `${ROOT_ONLY}PATH=$PATH:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin
-has() { [ -x "$1/etcd" ] && [ -x "$1/etcdctl" ]; }
+/**
+ * `mount_image` sets `tools` to the programs in the image of the member's static pod. The container runtime resolves its name: its folders
+ * also hold the files of every other container. A host without a manifest uses the newest official image that it has.
+ */
+const IMAGE = `
+mount_image() {
+  image=$(sed -n 's/^[ -]*image: *"\\{0,1\\}\\([a-z0-9][A-Za-z0-9._:/@-]*\\).*/\\1/p' /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd-wizard/etcd.yaml 2>/dev/null | head -n 1)
+  if images=$(ctr -n k8s.io images list -q 2>/dev/null); then
+    # containerd knows an image with a digest by that digest alone.
+    case $image in *:*@*) image=\${image%:*@*}@\${image##*@} ;; esac
+    if [ -n "$image" ]; then image=$(printf '%s\\n' "$images" | grep -x -F -e "$image" -e "docker.io/$image" | head -n 1)
+    else image=$(printf '%s\\n' "$images" | grep '^registry\\.k8s\\.io/etcd:' | sort -V | tail -n 1); fi
+    [ -n "$image" ] && mounted=$(mktemp -d /run/etcd-wizard-image.XXXXXX) || return
+    snapshotter=$(containerd config dump 2>/dev/null | sed -n 's/^ *snapshotter = .\\([a-z]\\{1,\\}\\).$/\\1/p' | head -n 1)
+    mounted_by=ctr snapshotter=\${snapshotter:-overlayfs}
+    ctr -n k8s.io images mount --snapshotter "$snapshotter" "$image" "$mounted" >/dev/null 2>&1
+  elif [ -n "$image" ] && mounted=$(podman image mount "$image" 2>/dev/null); then
+    # CRI-O shares its images with podman.
+    mounted_by=podman
+  else return; fi
+  ! has "$mounted/usr/local/bin" || tools=$mounted/usr/local/bin isolated=yes
+}
+# Opened programs stay usable.
+unmount_image() {
+  case $mounted_by in
+    ctr) umount -l "$mounted"; ctr -n k8s.io images unmount --snapshotter "$snapshotter" --rm "$mounted"; rmdir "$mounted" ;;
+    podman) podman image unmount "$image" ;;
+  esac >/dev/null 2>&1
+}
+`;
+
+export const FIND_TOOLS = `${ROOT_ONLY}${LOCATE}${IMAGE}has() { [ -x "$1/etcd" ] && [ -x "$1/etcdctl" ]; }
 # find_tools DATA: sets etcd, etcdctl and restore, by which etcd restores: etcdutl since 3.5, before it etcdctl. Without them it fails, and
-# says in missing what to do. They may be those of the container that has the database of this data directory open.
+# says in missing what to do. It looks in the folder $programs, on the PATH, in the container that has the database of this data directory
+# open, and in the member's image.
 find_tools() {
-  tools= as= isolated=
+  tools= as= isolated= mounted_by=
+  choose_tools "$1"
+  set -- $?
+  unmount_image
+  return "$1"
+}
+choose_tools() {
   missing='etcdctl is not installed there. Debian has it in the package etcd-client, Alpine in etcd-ctl'
-  for place in $(command -v etcd) /usr/local/bin/etcd /usr/bin/etcd; do
-    if has "\${place%/*}"; then tools=\${place%/*}; break; fi
+  for place in "\${programs:-/nonexistent}/etcd" "$(locate etcd)" /usr/local/bin/etcd /usr/bin/etcd; do
+    if [ -n "$place" ] && has "\${place%/*}"; then tools=\${place%/*}; break; fi
   done
   for process in /proc/[0-9]*; do
     [ -z "$tools" ] && [ -n "$1" ] || break
@@ -22,10 +60,8 @@ find_tools() {
       if [ "$open" -ef "$1/member/snap/db" ]; then tools=$process/root/usr/local/bin; break; fi
     done
   done
-  # Images that no container uses now. Their programs get no network.
-  for place in /var/lib/containerd/*/snapshots/*/fs/usr/local/bin /var/lib/containers/storage/overlay/*/diff/usr/local/bin; do
-    [ -z "$tools" ] && [ -z "\${needs_network-}" ] && has "$place" && tools=$place isolated=yes
-  done
+  # The member's container is down. Programs from its image get no network.
+  [ -n "$tools\${needs_network-}" ] || [ -z "$1" ] || mount_image
   [ -n "$tools" ] || return 1
   # Go's name of this processor: etcd 3.4 refuses some without it.
   case $(uname -m) in
@@ -33,7 +69,7 @@ find_tools() {
   esac
   etcd=$tools/etcd etcdctl=$tools/etcdctl
   # etcdctl restores up to 3.5 only, and Alpine's package etcd has no etcdutl.
-  for restore in "$tools/etcdutl" "$tools/etcdctl" "$(command -v etcdutl)"; do
+  for restore in "$tools/etcdutl" "$tools/etcdctl" "$(locate etcdutl)"; do
     [ -x "$restore" ] || continue
     confine || return 1
     ! plain "$restore" snapshot restore --help 2>&1 | grep -q -e --data-dir || return 0

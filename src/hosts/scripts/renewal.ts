@@ -1,5 +1,7 @@
 /** Renewal of a host's certificates by the host itself, where Vault or OpenBao signs. */
 import { RENEWAL } from '../../etcd/host-timers.ts';
+import { ENTER } from './enter.ts';
+import { FIXED_PATH } from './path.ts';
 
 export const IS_BUSY = `# is_busy: etcd-wizard is at work on this host, and may be changing the same files.
 is_busy() { [ -n "$(find /run/etcd-wizard.lock -mmin -10 2>/dev/null)" ]; }`;
@@ -31,11 +33,12 @@ export const RENEWAL_SCRIPT = `#!/bin/sh
 # Written by etcd-wizard. Renews the etcd certificates of this host when a third of their life is left, with the host's own login for
 # Vault. The old ones stay in use until the new ones are verified; then all are switched by one rename.
 set -u
+${FIXED_PATH}
 umask 077
 LC_ALL=C; export LC_ALL
 cd ${RENEWAL.folder} || exit 1
 . ./settings
-here=$PWD
+state=$PWD
 token=
 work=$(mktemp -d "\${WORK:-/run/etcd-wizard-renewal}.XXXXXX") || exit 1
 trap 'log_out; rm -rf "$work"' EXIT
@@ -43,7 +46,7 @@ trap 'exit 1' HUP INT TERM
 
 # report STATE TEXT: for etcd-wizard and for the journal.
 report() {
-  printf '%s %s %s\\n' "$1" "$(date +%s)" "$2" >"$here/last.new" && mv -f "$here/last.new" "$here/last"
+  printf '%s %s %s\\n' "$1" "$(date +%s)" "$2" >"$state/last.new" && mv -f "$state/last.new" "$state/last"
   printf '%s\\n' "$2" >&2
   [ -n "\${INVOCATION_ID-}" ] || logger -t etcd-wizard-renewal -- "$2" 2>/dev/null
 }
@@ -82,7 +85,7 @@ log_out() {
 }
 
 ${IS_BUSY}
-
+${ENTER}
 ${TO_SECONDS}
 end_of() { seconds "$(openssl x509 -in "$1" -noout -enddate | cut -d= -f2)"; }
 is_due() {
@@ -132,13 +135,17 @@ sign() {
 
 # switch: the folder's other files stay as they are. etcd reads the new pairs at its next connections.
 switch() {
-  cd "$folder" && old=$(readlink .current) && [ -d "$old" ] || fail "$folder is not as etcd-wizard made it."
+  enter "$folder"
+  old=$(readlink .current) && [ -d "$old" ] || fail "$folder is not as etcd-wizard made it."
+  # Their owner could redirect the writes below with links.
+  [ -O . ] && [ -O .versions ] && [ -O "$old" ] ||
+    fail "The certificate folders belong to another account. Give them to root: sudo chown -h root $folder $folder/.versions $folder/$old"
   next=.versions/renewed-$(date +%s)
   cp -pPR "$old" "$next" || { rm -rf "$next"; fail "$folder cannot be written to."; }
   # Existing files keep owner and mode.
   while IFS='|' read -r name _; do
     cat "$work/$name.pem" >"$next/$name.pem" && cat "$work/$name-key.pem" >"$next/$name-key.pem" || { rm -rf "$next"; fail "$folder is full."; }
-  done <"$here/pairs"
+  done <"$state/pairs"
   ! command -v restorecon >/dev/null || restorecon -R "$next"
   sync
   rm -rf .renewing

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { renderHostRenewal } from '../../../src/ca/vault/host-renewal.ts';
 import { RENEWAL } from '../../../src/etcd/host-timers.ts';
+import { FIXED_PATH } from '../../../src/hosts/scripts/path.ts';
 import { createCa } from '../../../src/pki/ca.ts';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
 import { subjectAltName } from '../../../src/pki/extension-builder.ts';
@@ -90,6 +91,7 @@ async function setUpHost(certificates: readonly IssuedLeaf[], password = PASSWOR
   for (const { path, text, mode } of host.files) {
     if (!path.startsWith(RENEWAL.folder)) continue;
     const here = text
+      .replace(FIXED_PATH, '')
       .replaceAll(RENEWAL.folder, at('renewal'))
       .replaceAll('/etc/etcd/ssl', at('ssl'))
       .replaceAll(/\/run\/etcd/g, at('run/etcd'));
