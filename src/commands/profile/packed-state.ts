@@ -1,4 +1,4 @@
-/** What the state of a packed cluster adds to its profile: a host that leaves, and the CA that signs. */
+/** What the state of a packed cluster adds to its profile: a host that leaves, the CA that signs, and secrets that its sender knows. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { cleanLine } from '../../base/clean.ts';
@@ -29,6 +29,9 @@ export function describeState({ profile, files }: OpenedCluster): { lines: strin
       ? [t`The CA is being changed. Until all members trust the new one, the old one signs:`, ...listAuthority(ca)]
       : []),
     ...new Set(certificates),
+    ...(Object.keys(files).some((path) => path.startsWith('copies/'))
+      ? [t`The file includes the password and login for snapshot copies. Whoever made it can read future copies, too.`]
+      : []),
   ];
   return { lines: lines.map(cleanLine), isOther };
 }

@@ -1,16 +1,19 @@
-/** What a profile from others would make this program contact and run. */
+/** What a profile from someone else would make this program contact, run and write to. */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
 import { METRICS_URL } from '../../profile/names.ts';
 import type { Profile, ProfileHost, SshSettings } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 
 /** Lines for the user, cleaned. */
 export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profile' | 'path'>): string[] {
-  const { hosts, etcd, ca, consumers } = profile;
+  const { hosts, etcd, ca, consumers, certificates } = profile;
   const metrics = new Set([etcd.metricsUrl, ...hosts.flatMap(({ metricsUrl }) => metricsUrl ?? [])]);
   metrics.delete(METRICS_URL);
+  const names = unique([...hosts.flatMap(({ dnsNames }) => dnsNames), ...certificates.extraSans]);
+  const folders = [...[etcd, ...hosts].flatMap(({ dataDir, walDir }) => [dataDir, walDir]), certificates.directory];
   return [
     t`${source} would reach:`,
     ...hosts.map(formatHost),
@@ -20,10 +23,14 @@ export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profil
         : consumer.hosts.map((host) => `  ${consumer.kind.padEnd(10)} ${host.address}  ${formatSsh(host)}`),
     ),
     ...etcd.archives.map(
-      ({ url, path = '', sha256 }) =>
-        t`  etcd from  ${url ?? path}${sha256 === undefined ? t`  (no SHA-256 given)` : ''}`,
+      ({ url = '', path = '', sha256 }) =>
+        t`  etcd from  ${url + path}${sha256 === undefined ? t`  (no SHA-256 given)` : ''}`,
     ),
     ...listAuthority(ca),
+    ...(names.length === 0 ? [] : [t`  names      ${names.join(', ')}`]),
+    // Root changes their owners and modes.
+    t`  folders    ${unique(folders.flatMap((folder) => folder ?? [])).join(', ')}`,
+    ...listDestinations(profile),
     ...(etcd.image === undefined ? [] : [t`  etcd image ${etcd.image}`]),
     ...(etcd.program === undefined ? [] : [t`  program    ${etcd.program}`]),
     ...(etcd.plainHttp
@@ -34,19 +41,42 @@ export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profil
   ].map(cleanLine);
 }
 
+/** Where the hosts send data by themselves. */
+function listDestinations({ snapshots, notify }: Profile): string[] {
+  const mailServer = [notify?.login, notify?.server].filter(Boolean).join(' @ ');
+  return [
+    ...(snapshots ? [t`  snapshots  all data is saved in ${snapshots.directory}`] : []),
+    ...(snapshots?.copies ? [t`  copies     all data is copied to ${snapshots.copies.to}`] : []),
+    ...(notify ? [t`  alerts     ${notify.to}${mailServer && ` (${mailServer})`}`] : []),
+    ...(notify?.to.startsWith('command:') ? [t`  command    every host runs that program as root`] : []),
+  ];
+}
+
 /** Not cleaned. */
 export const formatHost = (host: ProfileHost): string =>
   t`  host       ${host.name}  ${host.address}  ${formatSsh(host)}`;
 
 /** The CA outside this program that signs. */
-export const listAuthority = ({ vault, existing }: Profile['ca']): string[] => [
-  ...(vault ? [`  Vault      ${vault.address}`] : []),
+export const listAuthority = ({ vault, existing, dedicated }: Profile['ca']): string[] => [
+  ...(vault ? listVault(vault) : []),
   ...(existing
     ? [
         t`  CA files   ${[existing.certFile, existing.keyFile, existing.chainFile].filter(Boolean).join(', ')}${existing.host === undefined ? '' : t`  read by root on ${existing.host}`}`,
       ]
     : []),
+  ...(dedicated ? [t`  dedicated  the profile states that this CA signs for this cluster only`] : []),
 ];
+
+function listVault(vault: NonNullable<Profile['ca']['vault']>): string[] {
+  const { address, namespace, mount, roles, authMount, caFile, plainHttp, renewOnHosts } = vault;
+  const fields = { namespace, mount, roles: unique(Object.values(roles)).join(','), authMount, caFile };
+  const settings = Object.entries(fields).flatMap(([field, value]) => (value ? `${field}=${value}` : []));
+  return [
+    `  Vault      ${address}  ${settings.join(' ')}`,
+    ...(plainHttp ? [t`  no TLS     your Vault login may be sent unencrypted`] : []),
+    ...(renewOnHosts ? [t`  renewal    every host stores its own Vault login`] : []),
+  ];
+}
 
 function formatSsh({ address, ssh }: { address: string; ssh: SshSettings }): string {
   const way = `${ssh.user === undefined ? '' : `${ssh.user}@`}${ssh.host ?? address}${ssh.port === undefined ? '' : t` port ${ssh.port}`}`;

@@ -81,6 +81,19 @@ consumers: [etcdctl, { kind: k3s, hosts: [{ address: 10.0.40.1, ssh: { user: pi,
     );
   });
 
+  it('shows where copies and alerts would go', async () => {
+    const { io, err } = surroundings({}, 'n\n');
+    const more = 'snapshots: { copies: { to: "ssh://eve@example.org/srv" } }\nnotify: { to: "command:/opt/run" }\n';
+    await profile.importProfile(io, file(TEXT + more));
+    expect(err).toEqual(
+      expect.arrayContaining([
+        '  copies     all data is copied to ssh://eve@example.org/srv',
+        '  alerts     command:/opt/run',
+        '  command    every host runs that program as root',
+      ]),
+    );
+  });
+
   it('shows the CA files that root would read, and the image that the kubelet would run', async () => {
     const { io, err } = surroundings({}, 'n\n');
     const text = `schemaVersion: 1
