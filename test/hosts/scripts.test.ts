@@ -44,7 +44,7 @@ interface Rule {
 }
 
 const lines = (isBad: (line: string) => boolean) => (script: string) => script.split('\n').filter(isBad);
-const ECHO = /\becho(?: +(?:'[^']*'|"[^"]*"|[^\s;&|)'"])+)+/g;
+const ECHO = /\becho(?: +(?:'[^']*'|"[^"]*"|[^\s;&|)>'"])+)+/g;
 
 const RULES: Rule[] = [
   {
