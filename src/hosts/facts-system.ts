@@ -61,13 +61,13 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
     text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
   const mounted = records
     .filter(({ key }) => key === 'mounted')
-    .map(({ fields: [point = '', type = '', source = '', options] }) => ({
+    .map(({ fields: [point = '', type = '', source = ''] }) => ({
       point: decode(point),
       type,
       source: decode(source),
-      readOnly: options === 'ro',
     }));
   const cards = new Set(listLines(records, 'sdcard'));
+  const readOnly = new Set(listLines(records, 'readonly'));
   const sizes = new Map(
     records
       .filter(({ key }) => key === 'fs')
@@ -92,7 +92,7 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
           source: on?.source ?? '',
           availableBytes: Number(size.free) * block,
           sizeBytes: Number(size.total) * block,
-          readOnly: on?.readOnly ? true : undefined,
+          readOnly: readOnly.has(real) ? true : undefined,
           sdCard: cards.has(real) ? true : undefined,
         },
       ];

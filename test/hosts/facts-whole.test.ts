@@ -54,8 +54,9 @@ mount\t/srv/etcd\t/srv/etcd
 mount\t/gone\t/gone
 fs\t4096\t1000\t10\text2/ext3\t/
 fs\t512\t4000\t20\txfs\t/srv/etcd
-mounted\t/srv\txfs\t/dev/sda1\t
-mounted\t/\text4\t/dev/mmcblk0p2\tro
+mounted\t/srv\txfs\t/dev/sda1
+mounted\t/\text4\t/dev/mmcblk0p2
+readonly\t/
 sdcard\t/
 stat\t/etc/etcd/etcd.conf\t644\troot\tetcd\t9\tregular file\t1700000000
 content\t/etc/etcd/etcd.conf

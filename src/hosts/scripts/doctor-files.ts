@@ -7,6 +7,7 @@
  * Of keys only the public key leaves the host, derived there by openssl. A private key in a certificate file is cut out, and a file that
  * might hide one is not sent.
  */
+import { IS_READ_ONLY } from './read-only.ts';
 import { AS_OWNER, HIDDEN, PLACED, SHELL_HELPERS } from './shell-helpers.ts';
 
 /** Limits in bytes of one certificate file and of one log. */
@@ -137,17 +138,18 @@ key_file() {
     openssl pkey -in "$place" -passin pass: -pubout -outform DER 2>/dev/null | base64
   fi
 }
+${IS_READ_ONLY}
 data_folder() {
   look folder
   there=$?
   up=$place
   while [ ! -d "$up" ] && [ -n "$up" ]; do up=\${up%/*}; done
-  while IFS=' ' read -r source point type options rest; do
-    case $place/ in "\${point%/}"/*) found="$type $options" ;; esac
+  while IFS=' ' read -r source point type rest; do
+    case $place/ in "\${point%/}"/*) found=$type ;; esac
   done </proc/mounts
-  [ -z "$inside" ] || found="$(stat -f -c %T "\${up:-/}" 2>/dev/null) "
-  say room "$path" "$(stat -f -c '%S %a %c %d' "\${up:-/}" 2>/dev/null)" "\${found%% *}"
-  case ,\${found#* }, in *,ro,*) say readonly "$path" ;; esac
+  [ -z "$inside" ] || found=$(stat -f -c %T "\${up:-/}" 2>/dev/null)
+  say room "$path" "$(stat -f -c '%S %a %c %d' "\${up:-/}" 2>/dev/null)" "$found"
+  [ -n "$inside" ] || ! is_read_only "\${up:-/}" || say readonly "$path"
   [ $there -eq 0 ] && [ -d "$place" ] || return 0
   set +f
   for entry in "$place"/member/wal/*.wal "$place"/*.wal; do [ -e "$entry" ] && { say wal "$path"; break; }; done

@@ -14,6 +14,7 @@ import { PACKAGE_MANAGER, PACKAGE_OF_ETCD } from './facts-package.ts';
 import { LAST_RELEASE, LOCK_PATH } from './lock.ts';
 import { LOCATE } from './path.ts';
 import { ASK_PROGRAM } from './programs.ts';
+import { IS_READ_ONLY } from './read-only.ts';
 import { AS_OWNER, HIDDEN, MAY_READ, PLACED, SHELL_HELPERS } from './shell-helpers.ts';
 import { STARTS_AT_BOOT } from './starts-at-boot.ts';
 
@@ -145,14 +146,15 @@ cd /
 if [ $# -gt 0 ]; then
   stat -f -c "fs$TAB%S$TAB%b$TAB%a$TAB%T$TAB%n" -- "$@" 2>/dev/null
 ${SD_CARDS}
+${IS_READ_ONLY}
+  for found in "$@"; do ! is_read_only "$found" || say readonly "$found"; done
   # Not \`read\`, which takes single bytes: a host with containers has hundreds of lines.
   mounted=$(cat /proc/mounts)
   for line in $mounted; do
     IFS=' '; set -- $line; IFS=$NL
-    source=$1 point=$2 type=$3 options=$4
+    source=$1 point=$2 type=$3
     case $type in proc | sysfs | cgroup* | devpts | mqueue | debugfs | tracefs | securityfs | pstore | bpf | nsfs) continue ;; esac
-    case ,$options, in *,ro,*) options=ro ;; *) options= ;; esac
-    say mounted "$point" "$type" "$source" "$options"
+    say mounted "$point" "$type" "$source"
   done
 fi
 
