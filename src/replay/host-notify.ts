@@ -10,6 +10,7 @@ import { getLayout, listDataFolders } from '../etcd/layout.ts';
 import { listMembers } from '../etcd/members.ts';
 import { renderHeader } from '../etcd/render.ts';
 import { WATCH_SCRIPT } from '../hosts/scripts/watch.ts';
+import type { AlertKind } from '../hosts/scripts/watch-judge.ts';
 import { WATCH_FILE, WATCH_PROGRAMS } from '../plan/host-notify.ts';
 import { renderStarter } from '../plan/host-timers.ts';
 import type { HostTimerFiles } from '../plan/types.ts';
@@ -36,8 +37,11 @@ const noCopy = () => t`No snapshot of ${'%s'} has been copied elsewhere lately.`
 /** `%s` is filled in on the host. `next_` has the command that helps. */
 const renderTexts = (cluster: string): Record<string, string> => ({
   say_down: t`${'%s'} does not answer.`,
+  say_isolated: t`${'%s'} has lost contact with the other members and cannot serve requests.`,
   say_quorum: t`Nothing can be written to ${'%s'}: too few members work together.`,
   say_space: t`The database of ${'%s'} is nearly full; then etcd takes no more writes.`,
+  say_full: t`The database of ${'%s'} is full: etcd rejects writes.`,
+  say_corrupt: t`etcd has detected corrupt data in ${'%s'} and rejects requests.`,
   say_expiry: t`${'%s'} did not get a new certificate in time. The old one ends:`,
   say_fault: t`etcd ${'%s'} can lose or damage data.`,
   say_disk: t`The disk of ${'%s'} is nearly full.`,
@@ -46,6 +50,8 @@ const renderTexts = (cluster: string): Record<string, string> => ({
   say_copy: noCopy(),
   say_diskcopy: noCopy(),
   say_renewal: t`${'%s'} cannot renew its certificates.`,
+  say_stopped: t`The etcd service is stopped.`,
+  say_log: t`Log on ${'%s'}: ${'%s'}`,
   say_works: t`The cluster works. These members answer: ${'%s'}`,
   say_stands: t`The cluster takes no changes. These members answer: ${'%s'}`,
   say_began: t`It began at ${'%s'}.`,
@@ -56,8 +62,11 @@ const renderTexts = (cluster: string): Record<string, string> => ({
   ...Object.fromEntries(
     Object.entries({
       down: 'doctor',
+      isolated: 'doctor',
       quorum: 'doctor',
       space: 'defrag',
+      full: 'defrag',
+      corrupt: 'doctor',
       expiry: 'certs renew',
       fault: 'upgrade',
       disk: 'doctor',
@@ -66,7 +75,10 @@ const renderTexts = (cluster: string): Record<string, string> => ({
       copy: 'snapshot list',
       diskcopy: 'snapshot list',
       renewal: 'certs renew',
-    }).map(([kind, command]) => [`next_${kind}`, `etcd-wizard ${command} ${cluster}`]),
+    } satisfies Record<AlertKind, string>).map(([kind, command]) => [
+      `next_${kind}`,
+      `etcd-wizard ${command} ${cluster}`,
+    ]),
   ),
 });
 
@@ -93,6 +105,9 @@ function renderFiles(
       .map(({ name, clientUrl }) => `${name}=${clientUrl}`)
       .join(' '),
     folders: folders.join(' '),
+    runtime: layout.kind,
+    unit: layout.serviceName ?? '',
+    log: layout.openrc?.logFile ?? '',
     ca: layout.trust.client,
     ...layout.certificates.client,
     ...describeWay(notify),

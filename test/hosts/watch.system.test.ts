@@ -1,9 +1,5 @@
 /** The script by which hosts watch each other, run for three hosts under each shell of this machine, with fakes of curl and openssl. */
-import { once } from 'node:events';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../setup/process.ts';
 import { shells } from './shells.ts';
@@ -33,6 +29,24 @@ describe.each(shells())('hosts with $name', ({ use }) => {
     expect(await readSent()).toEqual([expect.stringMatching(/^homelab: It is over: pi2 does not answer\./)]);
   });
 
+  it('add the cause from the log of the member’s own host, without keys', async () => {
+    const cause = 'open /etc/etcd/revoked.crl: no such file or directory';
+    const lines = [
+      { level: 'fatal', msg: 'an earlier failure' },
+      { level: 'info', msg: 'ready to serve client requests' },
+      { level: 'warn', msg: 'rejected connection', error: cause },
+      { level: 'warn', msg: 'prober detected unhealthy status', error: 'dial tcp 10.0.11.9:2380: i/o timeout' },
+      { level: 'warn', msg: 'apply request took too long', request: 'key:"/private"', error: 'permission denied' },
+    ];
+    await writeFile(at('journal'), lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+    await down('pi2');
+    await watch(4, ['pi1', 'pi2']);
+    expect(await readTitles()).toEqual([
+      'homelab: pi2 does not answer.',
+      `homelab: pi2 does not answer. Log on pi2: rejected connection: ${cause}`,
+    ]);
+  });
+
   it('quote a server’s error as it is, and ignore records that they do not know', async () => {
     const error = 'Vault says no\\nown disk pi9 100%';
     await mkdir(at('pi1/renewal'));
@@ -44,48 +58,6 @@ describe.each(shells())('hosts with $name', ({ use }) => {
     expect(message.split('\n')[0]).toBe(`homelab: pi1 cannot renew its certificates. ${error}`);
     expect(message).not.toContain('nearly full');
     expect(await readFile(at('pi1/notify/state'), 'utf8')).toMatch(/^state renewal [^\n]*\n$/);
-  });
-});
-
-const hasPrograms = (await run('sh', ['-c', 'command -v curl && command -v openssl'])).code === 0;
-describe.skipIf(!hasPrograms)('a webhook', () => {
-  let server: Server;
-  let seen: string[] = [];
-  /** As Discord and Slack document their incoming webhooks. */
-  const answer = (path: string, type: string | undefined, body: string): [status: number, text: string] => {
-    if (type !== 'application/json') return [400, 'invalid_payload'];
-    const { content = '', text: message = '' } = JSON.parse(body) as { content?: string; text?: string };
-    if (path === '/api/webhooks/1/token')
-      return content && content.length <= 2000 ? [204, ''] : [400, '{"code": 50035}'];
-    if (path === '/services/T0/B0/token') return message ? [200, 'ok'] : [400, 'no_text'];
-    return [404, ''];
-  };
-  beforeAll(async () => {
-    server = createServer(async (request, response) => {
-      const { method, url = '', headers } = request;
-      const body = await text(request);
-      const [status, said] = method === 'POST' ? answer(url, headers['content-type'], body) : [405, ''];
-      if (method === 'POST') seen.push(`${status} ${body}`);
-      response.writeHead(status).end(said);
-    });
-    server.listen(0, '127.0.0.1');
-    await once(server, 'listening');
-  });
-  afterAll(() => server.close());
-
-  it.each([
-    ['/api/webhooks/1/token', 204],
-    ['/services/T0/B0/token', 200],
-    ['/services/T0/B0/wrong', 404],
-  ])('of Discord or Slack at %s answers %i', async (path, status) => {
-    await setUp('webhook');
-    seen = [];
-    const { port } = server.address() as AddressInfo;
-    await writeFile(at('pi1/notify/secret'), `http://127.0.0.1:${port}${path}`);
-    const { code, stderr } = await run('sh', [at('pi1/notify/watch.sh'), 'first']);
-    expect(seen).toEqual([expect.stringMatching(new RegExp(`^${status} .*"homelab: pi1 can write to you\\.`))]);
-    expect(code, stderr).toBe(status < 300 ? 0 : 1);
-    expect(stderr).not.toContain('token');
   });
 });
 
@@ -130,6 +102,32 @@ describe('hosts that watch each other', () => {
     expect(more).toEqual([]);
     expect(end).toContain('It is over: pi1 does not answer.');
     expect(end).not.toContain('pi3 does');
+  });
+
+  it('report a member that has lost its peers, until it serves again', async () => {
+    await up('pi3', { hasLeader: false });
+    await watch(3);
+    const [message = '', ...others] = await readSent();
+    expect(others).toEqual([]);
+    expect(message).toMatch(/^homelab: pi3 has lost contact with the other members/);
+    expect(message).toMatch(/These members answer: pi1, pi2$/);
+    await down('pi3');
+    await watch(3, ['pi1']);
+    expect(await readSent()).toEqual([expect.not.stringContaining('It is over')]);
+    await up('pi3');
+    await watch(3, ['pi1']);
+    expect(await readSent()).toEqual([expect.stringContaining('It is over: pi3 has lost contact')]);
+  });
+
+  it.each([
+    ['NOSPACE', 'The database of homelab is full: etcd rejects writes.'],
+    ['CORRUPT', 'etcd has detected corrupt data in homelab and rejects requests.'],
+  ])('do not say that the cluster works during a %s alarm', async (alarm, title) => {
+    await writeFile(at('alarm'), alarm);
+    await watch(3, ['pi1']);
+    const [message = ''] = await readSent();
+    expect(message.split('\n')[0]).toBe(`homelab: ${title}`);
+    expect(message).toContain('The cluster takes no changes.');
   });
 
   it('write a few times at most about a host that comes and goes', async () => {

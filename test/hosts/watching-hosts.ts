@@ -21,11 +21,15 @@ case $last in
   */metrics)
     last=\${last#https://}
     cat "${world}/members/\${last%%:*}" 2>/dev/null && printf '\\n@ 200 0.010\\n' || printf '\\n@ 000 10.001\\n'; exit ;;
+  */health*)
+    alarm=$(cat "${world}/alarm" 2>/dev/null)
+    case $last in *"$alarm"*) echo '{"health":"true"}' ;; *) echo '{"health":"false"}' ;; esac; exit ;;
 esac
 settings=$(cat)
 [ ! -e "${world}/silent" ] || { echo 'curl: (28) Operation timed out' >&2; exit 28; }
 number=$(ls "${world}/sent" | wc -l)
 for word; do case $word in @*) { echo "$settings"; echo "$*"; cat "\${word#@}"; } >"${world}/sent/$((number + 10))" ;; esac; done
+case $* in *http_code*) printf '200 ' ;; esac
 `;
 const DF = `#!/bin/sh
 echo 'Filesystem 1024-blocks Used Available Capacity Mounted on'
@@ -33,6 +37,9 @@ echo "/dev/sda 100 1 99 $(cat "${world}/used" 2>/dev/null || echo 1)% /nowhere"
 `;
 const OPENSSL = `#!/bin/sh
 case $1 in s_client) echo "$3" ;; x509) read -r address && cat "${world}/dates/\${address%:*}" 2>/dev/null ;; esac
+`;
+const JOURNALCTL = `#!/bin/sh
+cat "${world}/journal"
 `;
 
 interface Member {
@@ -61,7 +68,13 @@ export async function setUp(to = 'ntfy:https://ntfy.example/homelab'): Promise<v
   await rm(world, { recursive: true, force: true });
   for (const each of ['members', 'dates', 'sent', 'programs', 'run/systemd/system'])
     await mkdir(at(each), { recursive: true });
-  for (const [name, text] of Object.entries({ curl: CURL, openssl: OPENSSL, df: DF })) {
+  for (const [name, text] of Object.entries({
+    curl: CURL,
+    openssl: OPENSSL,
+    df: DF,
+    journalctl: JOURNALCTL,
+    systemctl: '',
+  })) {
     await writeFile(at('programs', name), text);
     await chmod(at('programs', name), 0o755);
   }
@@ -111,7 +124,7 @@ export async function readSent(): Promise<string[]> {
   await rm(at('sent'), { recursive: true });
   await mkdir(at('sent'));
   return texts.map((text) => {
-    const { title, message } = JSON.parse(text.slice(text.indexOf('{')));
+    const { title, message } = JSON.parse(text.slice(text.indexOf('\n{')));
     return `${title}\n${message}`;
   });
 }

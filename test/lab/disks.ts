@@ -1,5 +1,5 @@
 /** Disks of a host that run out of room: of bytes, of files. */
-import { rm } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { must } from '../setup/process.ts';
 import type { Host } from './host.ts';
@@ -48,6 +48,16 @@ export async function ownDisk(host: Host, folder: string, scratch: string): Prom
     await must('losetup', ['-d', device]);
     await rm(image);
   };
+}
+
+/** Reports an error to the ext4 of {@link ownDisk}, as a failing SD card does. @returns a function that mounts it again */
+export async function damageDisk(host: Host, folder: string): Promise<() => Promise<void>> {
+  const minor = (
+    await host.sh('mount -o remount,errors=remount-ro "$1" && stat -c %Ld "$1"', { args: [folder] })
+  ).trim();
+  await writeFile(`/sys/fs/ext4/loop${minor}/trigger_fs_error`, 'test');
+  const script = 'umount "$1" && mknod /dev/disk b 7 "$2" && mount -t ext4 /dev/disk "$1" && rm /dev/disk';
+  return async () => void (await host.sh(script, { args: [folder, minor] }));
 }
 
 /** Mounts a file system over a folder that has room for bytes but not for files. @returns a function that mends it */

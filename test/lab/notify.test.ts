@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Running, start } from '../setup/process.ts';
-import { ownDisk } from './disks.ts';
+import { damageDisk, ownDisk } from './disks.ts';
 import type { Host } from './host.ts';
 import { extraRepository } from './image.ts';
 import { Lab } from './lab.ts';
@@ -22,11 +22,13 @@ describe('notify', () => {
     expect(result, result.stdout + result.stderr).toMatchObject({ code: 0 });
     return result.stdout + result.stderr;
   };
-  /** What has come since the last call. */
+  /** What has come since the last call, by sender. */
   const readNew = async () => {
     const lines = (await readFile(file(), 'utf8')).trim().split('\n').slice(seen);
     seen += lines.length;
-    return lines.map((line) => JSON.parse(line) as Record<'from' | 'title' | 'message', string>);
+    return lines
+      .map((line) => JSON.parse(line) as Record<'from' | 'title' | 'message', string>)
+      .sort((a, b) => a.from.localeCompare(b.from));
   };
   /** What the timers start every two minutes. systemd refuses the sixth start in ten seconds, unless it forgets those before. */
   const watch = async (times: number, hosts: readonly Host[]) => {
@@ -87,7 +89,10 @@ describe('notify', () => {
     await second.sh('systemctl stop etcd');
     await watch(4, [first, second, third]);
     const messages = await readNew();
-    expect(messages).toMatchObject([{ from: first.address, title: 'homelab: pi2 does not answer.' }]);
+    expect(messages).toMatchObject([
+      { from: first.address, title: 'homelab: pi2 does not answer.' },
+      { from: second.address, title: 'homelab: pi2 does not answer. The etcd service is stopped.' },
+    ]);
     const [begin] = messages;
     expect(begin?.message).toContain('What to do: etcd-wizard doctor homelab');
     expect(begin?.message).toContain('The cluster works. These members answer: pi1, pi3');
@@ -104,7 +109,10 @@ describe('notify', () => {
       await lab.host(1).sh('systemctl start etcd');
       await watch(3, hosts);
     }
-    expect((await readNew()).map(({ title }) => title)).toEqual(['homelab: pi2 does not answer.']);
+    expect((await readNew()).map(({ title }) => title)).toEqual([
+      'homelab: pi2 does not answer.',
+      'homelab: pi2 does not answer. The etcd service is stopped.',
+    ]);
     await watch(6, hosts);
     expect(await readNew()).toMatchObject([{ title: 'homelab: It is over: pi2 does not answer.' }]);
   }, 180_000);
@@ -126,6 +134,39 @@ describe('notify', () => {
     expect(await readNew()).toMatchObject([{ title: 'homelab: It is over: pi1 does not answer.' }]);
   }, 300_000);
 
+  it('reports a member that is cut off from its peers, and a full database', async () => {
+    const [first, , third] = lab.hosts as [Host, Host, Host];
+    const ask = (path: string, ...words: string[]) =>
+      first.sh('cd /etc/etcd/ssl; curl -sf --cacert ca.pem --cert client.pem --key client-key.pem "$@"', {
+        args: [`https://${path}`, ...words],
+      });
+    const setAlarm = (action: string) =>
+      ask(
+        `${first.address}:2379/v3/maintenance/alarm`,
+        '-d',
+        JSON.stringify({ action, alarm: 'NOSPACE', memberID: 1 }),
+      );
+    const filter = (verb: string) =>
+      third.sh(`for port in sport dport; do ip rule ${verb} ipproto 6 $port 2380 blackhole; done`);
+    const expectLeader = (count: number) =>
+      expect
+        .poll(() => ask(`${third.address}:2379/metrics`), { timeout: 60_000 })
+        .toContain(`\netcd_server_has_leader ${count}`);
+    await filter('add');
+    await expectLeader(0);
+    await expect.poll(() => setAlarm('ACTIVATE'), { timeout: 60_000 }).toContain('NOSPACE');
+    await watch(3, [first]);
+    const [{ title = '', message = '' } = {}] = await readNew();
+    expect(title).toContain('pi3 has lost contact with the other members');
+    expect(message).toContain('The database of homelab is full');
+    expect(message).toContain('The cluster takes no changes. These members answer: pi1, pi2');
+    await setAlarm('DEACTIVATE');
+    await filter('del');
+    await expectLeader(1);
+    await watch(3, [first]);
+    expect(await readNew()).toMatchObject([{ title: expect.stringContaining('It is over: pi3 has lost contact') }]);
+  }, 180_000);
+
   it('reports a disk that is full, or becomes read-only', async () => {
     const hosts = lab.hosts.slice(0, 3);
     const third = lab.host(2);
@@ -137,12 +178,15 @@ describe('notify', () => {
         title: expect.stringMatching(/^homelab: The disk of pi3 is nearly full\. \/var\/lib\/etcd\S*: 9\d%$/),
       },
     ]);
-    await third.sh('rm /var/lib/etcd/filling; systemctl stop etcd; mount -o remount,ro /var/lib/etcd');
+    await third.sh('rm /var/lib/etcd/filling; systemctl stop etcd');
+    const mountAgain = await damageDisk(third, '/var/lib/etcd');
     await watch(3, hosts);
     const messages = await readNew();
     expect(messages.map(({ from }) => from).sort()).toEqual([hosts[0]?.address, third.address]);
     expect(messages.map(({ message, title }) => title + message).join('\n')).toContain('The disk of pi3 is read-only');
-    await third.sh('mount -o remount,rw /var/lib/etcd; systemctl start etcd');
+    expect((await lab.run(['doctor', 'homelab'])).stdout).toContain('is read-only');
+    await mountAgain();
+    await third.sh('systemctl start etcd');
     await watch(7, hosts);
     await readNew();
   }, 120_000);
