@@ -1,14 +1,15 @@
 /** The script by which a host copies its snapshots elsewhere, with real restic, sshd and disks. */
+import { createHash } from 'node:crypto';
 import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import { COPY_SCRIPT, READ_COPIES } from '../../src/hosts/scripts/copies.ts';
 import { readCopyResult } from '../../src/plan/copy-failure.ts';
 import { describeCopies } from '../../src/replay/host-snapshots.ts';
 import { findMoto, startMoto } from '../setup/moto.ts';
-import { run } from '../setup/process.ts';
+import { run, start } from '../setup/process.ts';
 import { findRestic } from '../setup/restic.ts';
 import { shells, temporary } from './shells.ts';
 import { freePort, MISSING, makeKey, type Sshd, startSshd, stopAll } from './sshd.ts';
@@ -32,7 +33,8 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
     const save = async (hour: number, member = 'pi1') => {
       const seconds = hour * HOUR_S;
       const stamp = new Date(seconds * 1000).toISOString().replace(/[-:]|\.\d+/g, '');
-      const file = at('backups', `homelab-${member}-${stamp}-r7-0123456789ab.db`);
+      const sum = createHash('sha256').update(`data of ${hour}`).digest('hex').slice(0, 12);
+      const file = at('backups', `homelab-${member}-${stamp}-r7-${sum}.db`);
       await writeFile(file, `data of ${hour}`);
       await writeFile(at('snapshots/last'), `ok ${seconds} Saved.\nsaved ${seconds} 10 ${file}\n`);
       return file;
@@ -56,6 +58,7 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
     const copy = (...args: string[]) =>
       run('sh', [at('snapshots/copy.sh'), ...args], { env: { PATH: process.env.PATH ?? '' } });
     const result = async () => readCopyResult(await readFile(at('snapshots/copied'), 'utf8'));
+    const open = (to: string) => ['--no-cache', '-r', join(to, 'homelab'), '-p', at('snapshots/copies/password')];
     const restic = (repository: string, ...args: string[]) =>
       run(join(programs ?? '', 'restic'), [
         '--no-cache',
@@ -127,6 +130,57 @@ describe.each(versions)('the restic of %s', { timeout: 60_000 }, (_, programs) =
       } finally {
         undo();
       }
+    });
+
+    it('and neither reports nor keeps a copy that does not read back', async () => {
+      const to = await mkdtemp(join(disk, 'damaged-'));
+      const count = async () => (await readdir(join(to, 'homelab/snapshots'))).length;
+      await setUp(to);
+      await save(500_000);
+      expect(await copy('begin')).toMatchObject({ code: 0 });
+      await writeFile(await save(500_001), 'other data');
+      expect(await copy()).toMatchObject({ code: 1, stderr: expect.stringContaining('could not be read back') });
+      expect(await result()).toMatchObject({ state: 'failed', newest: 500_000 * HOUR_S * 1000 });
+      expect(await count()).toBe(1);
+
+      // Another host has left a damaged copy in this interval.
+      const other = basename(await save(500_001, 'pi2'));
+      await run(
+        join(programs ?? '', 'restic'),
+        [...open(to), 'backup', '--tag=etcd-wizard', '--stdin', `--stdin-filename=${other}`],
+        { input: 'other data' },
+      );
+      expect(await count()).toBe(2);
+      await save(500_001);
+      expect((await copy()).stderr).toContain('Copied homelab-pi1-');
+    });
+
+    it('and removes the lock of another host with the same name only when it is hours old', async () => {
+      const to = await mkdtemp(join(disk, 'locked-'));
+      const listLocks = () => readdir(join(to, 'homelab/locks'));
+      await setUp(to);
+      await save(500_000);
+      expect(await copy('begin')).toMatchObject({ code: 0 });
+      // Its process does not exist here, so restic takes the lock for stale.
+      const words = [...open(to), 'backup', '--stdin'];
+      await writeFile(at('hold.sh'), 'mkfifo "$1"; pipe=$1; shift; exec "$@" <>"$pipe"');
+      const other = start('sh', [at('hold.sh'), join(to, 'pipe'), join(programs ?? '', 'restic'), ...words], {
+        env: { TZ: 'America/St_Johns' },
+      });
+      await expect.poll(listLocks, { timeout: 30_000 }).toEqual([expect.stringMatching(/^[0-9a-f]{64}$/)]);
+      other.child.kill('SIGKILL');
+      await other.done.catch(() => undefined);
+      await save(500_001);
+      expect(await copy()).toMatchObject({ code: 0 });
+      expect(await listLocks()).toHaveLength(1);
+
+      await mkdir(at('later'), { recursive: true });
+      const date = `#!/bin/sh\n[ "$*" = +%s ] || exec /bin/date "$@"\n/bin/date -d '3 hours' +%s\n`;
+      await writeFile(at('later/date'), date, { mode: 0o755 });
+      await save(500_002);
+      const later = await run('sh', [at('snapshots/copy.sh')], { env: { PATH: `${at('later')}:${process.env.PATH}` } });
+      expect(later, later.stderr).toMatchObject({ code: 0 });
+      expect(await listLocks()).toEqual([]);
     });
 
     it('to no folder that only stands in for a disk', async () => {

@@ -1,5 +1,7 @@
 /** Copies of snapshots outside of the cluster, which restic encrypts. */
 import { COPIES, SNAPSHOTS } from '../../etcd/host-timers.ts';
+import { FIXED_PATH } from './path.ts';
+import { IS_READ_ONLY } from './read-only.ts';
 import { IS_BUSY } from './renewal.ts';
 import { TO_NUMBER } from './to-number.ts';
 
@@ -79,15 +81,35 @@ fi || { explain $? "$work/errors" >&2; exit 1; }
 `;
 
 /** Stages in memory, so that it also works on a host whose disk is full or read-only. */
-export const READ_COPIES_ON_HOST = `PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin; export PATH
+export const READ_COPIES_ON_HOST = `${FIXED_PATH}
 TMPDIR=/run; export TMPDIR
 ${READ_COPIES}`;
+
+/** A running restic renews its lock every five minutes; the rest allows for clocks that differ. */
+const STALE_LOCK_S = 2 * 60 * 60;
+
+/**
+ * `remove_stale_locks` succeeds if it removed the locks of runs that were killed. `restic unlock` alone would also remove the live lock of
+ * another host with the same host name, so it runs only if every lock is old.
+ */
+const REMOVE_STALE_LOCKS = `remove_stale_locks() {
+  locks=$(copies 120 list locks --no-lock 2>/dev/null | grep -x '[0-9a-f]*') || return
+  for lock in $locks; do
+    set -- $(copies 120 cat lock "$lock" --no-lock 2>/dev/null |
+      sed -n 's/Z"/+00:00"/; s/.*"time": *"\\([0-9-]*\\)T\\([0-9:]*\\)[.0-9]*\\([+-]\\)\\([0-9][0-9]\\):\\([0-9][0-9]\\)".*/\\1 \\2 \\3 \\4 \\5/p')
+    [ $# = 5 ] && at=$(date -u -d "$1 $2" +%s) || return
+    offset=$((\${4#0} * 3600 + \${5#0} * 60))
+    [ "$3" = + ] || offset=$((-offset))
+    [ $(($(date +%s) - at + offset)) -gt ${STALE_LOCK_S} ] || return
+  done
+  copies 120 unlock >/dev/null 2>&1
+}`;
 
 /**
  * Started by the timer in place of `save.sh`, which it runs first. Its last result stays in `copied`, which every user of the host can read:
  * - `copies:`, then `ok`, `failed`, `unready` until `begin` has succeeded, or `absent` on a host without the disk; seconds since 1970, and a
  *   sentence
- * - `copied:`, the time of the newest data that was copied by any host, and its name
+ * - `copied:`, the time and name of the newest copy, by any host, that this host has read back
  */
 export const COPY_SCRIPT = `#!/bin/sh
 # Written by etcd-wizard. Has save.sh save the data of this host's member, then copies the newest snapshot out of the house, unless another
@@ -96,7 +118,7 @@ export const COPY_SCRIPT = `#!/bin/sh
 set -u
 umask 077
 LC_ALL=C TZ=UTC0; export LC_ALL TZ
-PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/bin; export PATH
+${FIXED_PATH}
 cd ${SNAPSHOTS.folder} || exit 1
 here=$PWD secrets=${COPIES.folder} how=\${1-} newest=0 name= state= work=
 status=0
@@ -110,6 +132,7 @@ ${IS_BUSY}
 . ./settings
 ${OPEN_COPIES}
 ${TO_NUMBER}
+${IS_READ_ONLY}
 
 # Another run may be at work.
 exec 9>"$secrets/lock"
@@ -151,7 +174,7 @@ case $copy_to in
       esac
       fail "There is no disk at $copy_to now. Mount it again"
     fi
-    [ -w "$copy_to" ] || fail "The disk at $copy_to is read-only. It may be broken" ;;
+    ! is_read_only "$copy_to" || fail "The disk at $copy_to is read-only. It may be broken" ;;
 esac
 
 # Asked for a place that is not there yet, restic may try again for minutes.
@@ -169,28 +192,48 @@ copies 120 cat config --no-lock >/dev/null 2>"$work/errors" 9>&- || {
 }
 # seconds NAME: when its data was saved.
 seconds() {
-  date -u -d "$(printf '%s\\n' "$1" | sed 's/.*-\\(....\\)\\(..\\)\\(..\\)T\\(..\\)\\(..\\)\\(..\\)Z-r.*/\\1-\\2-\\3 \\4:\\5:\\6/')" +%s
+  to_number "$(date -u -d "$(printf '%s\\n' "$1" | sed 's/.*-\\(....\\)\\(..\\)\\(..\\)T\\(..\\)\\(..\\)\\(..\\)Z-r.*/\\1-\\2-\\3 \\4:\\5:\\6/')" +%s)"
 }
-list_copies "$work" >"$work/names" 9>&- || fail "$copy_to cannot be read: $(explain $? "$work/errors")"
-last=$(tail -n 1 "$work/names")
-if [ -n "$last" ]; then name=$last newest=$(seconds "$last"); fi
-own=\${file##*/}
-if [ "$saved" = 0 ] || grep -qxF -- "$own" "$work/names" || { [ "$how" != now ] && ! is_due "$newest"; }; then
-  report ok "\${name:-Nothing} is the newest copy."
-  exit "$status"
-fi
-if [ "$how" = begin ] && [ "$(stat -c %s -- "$file")" -gt 16777216 ]; then
-  report ok 'The first copy follows within two hours.'
-  exit "$status"
-fi
+# reads_back SECONDS NAME: the copy has the SHA-256 that save.sh put into the snapshot's name.
+reads_back() {
+  sum=$(copies "$1" dump --no-lock --tag ${TAG} --path "/$2" latest "/$2" 2>"$work/errors" 9>&- | sha256sum | cut -c 1-12)
+  [ "\${2##*-}" = "$sum.db" ]
+}
+${REMOVE_STALE_LOCKS}
+postpone() { report ok 'The first copy follows within two hours.'; exit "$status"; }
 
-# Locks of runs that were killed. Those of others at work stay.
-copies 120 unlock >/dev/null 2>&1 9>&-
-copies 43200 backup --quiet --tag ${TAG} --stdin --stdin-filename "$own" <"$file" >/dev/null 2>"$work/errors" 9>&- ||
-  fail "The copy to $copy_to failed: $(explain $? "$work/errors")"
+list_copies "$work" >"$work/names" 9>&- || fail "$copy_to cannot be read: $(explain $? "$work/errors")"
+last=$(tail -n 1 "$work/names") own=\${file##*/} patience=43200
+[ "$how" != begin ] || patience=120
+if [ -n "$last" ] && { [ "$saved" = 0 ] || [ "$last" = "$own" ] || { [ "$how" != now ] && ! is_due "$(seconds "$last")"; }; }; then
+  # The run that made it may have ended before it could check it.
+  if [ "$last" = "$name" ] || reads_back $patience "$last"; then
+    name=$last newest=$(seconds "$last")
+    report ok "$name is the newest copy."
+    exit "$status"
+  fi
+fi
+[ "$saved" != 0 ] || postpone
+[ "$how" != begin ] || [ "$(stat -c %s -- "$file")" -le 16777216 ] || postpone
+
+has_unlocked=
+! remove_stale_locks 9>&- || has_unlocked=yes
+copies 43200 backup --quiet --json --tag ${TAG} --stdin --stdin-filename "$own" <"$file" >"$work/summary" 2>"$work/errors" 9>&- || {
+  why=$(explain $? "$work/errors")
+  [ "$how" != begin ] || ! grep -q 'already locked' "$work/errors" || postpone
+  fail "The copy to $copy_to failed: $why"
+}
+reads_back 43200 "$own" || {
+  why=$(explain 1 "$work/errors")
+  # Else it would be offered for a restore, and push out a good one.
+  id=$(sed -n 's/.*"snapshot_id":"\\([0-9a-f]*\\)".*/\\1/p' "$work/summary")
+  [ -z "$id" ] || copies 120 forget "$id" >/dev/null 2>&1 9>&-
+  fail "The copy in $copy_to could not be read back: \${why:-its checksum is not that of $file}"
+}
 name=$own newest=$(seconds "$own")
-# Another host may be copying: the next copy deletes the old ones, then.
-copies 43200 forget --quiet --tag ${TAG} --group-by '' --keep-last "$copy_keep" --prune --max-unused 50% >/dev/null 2>"$work/errors" 9>&- ||
+# While another host is copying, the next copy deletes the old ones. Also after an unlock: that host may have begun just before it.
+[ -n "$has_unlocked" ] ||
+  copies 43200 forget --quiet --tag ${TAG} --group-by '' --keep-last "$copy_keep" --prune --max-unused 50% >/dev/null 2>"$work/errors" 9>&- ||
   grep -q 'already locked' "$work/errors" || fail "Old copies in $copy_to could not be deleted: $(explain $? "$work/errors")"
 report ok "Copied $own."
 exit "$status"
