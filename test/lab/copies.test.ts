@@ -53,12 +53,14 @@ describe('copies of snapshots', () => {
       '--every',
       '1h',
       '--copy-to',
-      'pi@nas:/home/pi/copies',
+      'guest@nas:/home/guest/copies',
       '--yes',
     );
     expect(said).toContain('copies/password');
-    expect(await nas.sh('ls /home/pi/copies/homelab/snapshots | wc -l')).toBe('1\n');
-    expect(await nas.sh('cat /home/pi/.ssh/authorized_keys')).toContain('restrict,command="internal-sftp" ssh-ed25519');
+    expect(await nas.sh('ls /home/guest/copies/homelab/snapshots | wc -l')).toBe('1\n');
+    expect(await nas.sh('cat /home/guest/.ssh/authorized_keys')).toContain(
+      'restrict,command="internal-sftp" ssh-ed25519',
+    );
     for (const host of members) {
       expect(
         await host.sh('stat -c "%a %U" /etc/etcd-wizard/snapshots/copies /etc/etcd-wizard/snapshots/copies/*'),
@@ -98,7 +100,7 @@ describe('copies of snapshots', () => {
     const password = (at: string) => readFile(join(at, 'etcd-wizard/homelab/copies/password'), 'utf8');
     expect(await password(bare.XDG_STATE_HOME)).toBe(await password(env.XDG_STATE_HOME));
     for (const host of members) await host.sh('systemctl stop ssh.socket ssh 2>/dev/null; pkill sshd; true');
-    const found = await runThere('snapshot', 'list', 'homelab', '--from', 'pi@nas:/home/pi/copies', '--json');
+    const found = await runThere('snapshot', 'list', 'homelab', '--from', 'guest@nas:/home/guest/copies', '--json');
     expect(JSON.parse(found.stdout).copies[0].file, found.stderr).toBe(name);
     await lab.controller.exec('rm', [name]);
     const restored = await runThere('snapshot', 'restore', 'homelab', name, '--yes');

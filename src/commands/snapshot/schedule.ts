@@ -6,7 +6,7 @@ import { quote } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import { type CopyAccessOptions, withCopyAccess } from '../../operations/copies/access.ts';
-import { resolveCopyPlace } from '../../operations/copies/place.ts';
+import { checkCopyAccount, resolveCopyPlace } from '../../operations/copies/place.ts';
 import { loadSecretFiles } from '../../operations/shared/converge.ts';
 import { createOwnFileError } from '../../operations/shared/own-file-error.ts';
 import { type OperationRequest, runRequest } from '../../operations/shared/run.ts';
@@ -57,6 +57,7 @@ export async function buildScheduleRequest(
         : [t`Take "snapshots" out of it, and run the profile:`]),
       `etcd-wizard replay ${quote(reference)}`,
     ]);
+  if (to !== undefined && to !== loaded.file.snapshots?.copies?.to) await checkCopyAccount(profile, io.environment);
   const request: OperationRequest = {
     profile: { ...loaded, profile },
     profileName: reference,

@@ -97,7 +97,7 @@ async function readFromHosts(
   });
 }
 
-/** Makes a key of its own for the hosts, which opens nothing but the files of that account. */
+/** Makes a key of its own for the hosts, which is limited to SFTP. */
 async function withLogin<T>(
   io: CommandIo,
   { profile, alias, options }: Request,
@@ -116,6 +116,10 @@ async function withLogin<T>(
   return withTransports([{ name: ssh.host, address: host, ssh }], connect, async (opened) => {
     const [transport] = opened.values();
     if (transport === undefined || transport instanceof WizardError) throw transport;
+    emit({
+      type: 'note',
+      text: t`The hosts' key can read and change all files of ${user} on ${host}, including its SSH keys. Use that account for nothing else, and confine it with sshd's ChrootDirectory.`,
+    });
     const allow = () =>
       allowLoginKey(transport, { publicKey }, signal).catch((thrown: unknown) => {
         const note = [t`Put this line into authorized_keys there, then run the same command again:`, publicKey];

@@ -3,6 +3,8 @@
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { resolveTarget } from '../../hosts/ssh-target.ts';
+import { parseCopyPlace } from '../../profile/copies-schema.ts';
+import type { Profile } from '../../profile/schema.ts';
 
 /** `[USER@]HOST:/FOLDER`, as for scp, or the same as an address. */
 const FORMS = [
@@ -35,4 +37,25 @@ export async function resolveCopyPlace(
     );
   const host = target.hostname.includes(':') ? `[${target.hostname}]` : target.hostname;
   return { to: `ssh://${target.user}@${host}${target.port === 22 ? '' : `:${target.port}`}${folder}`, alias };
+}
+
+/**
+ * SFTP opens all files of an account, `authorized_keys` included, so a host that was broken into could take it over.
+ * @throws WizardError `usage` for root, and for the accounts with which the user administers the hosts
+ */
+export async function checkCopyAccount({ hosts, snapshots }: Profile, environment: NodeJS.ProcessEnv): Promise<void> {
+  const place = parseCopyPlace(snapshots?.copies?.to ?? '');
+  if (place?.kind !== 'ssh') return;
+  const { user, host, folder } = place;
+  const logins = await Promise.all(
+    hosts.map(({ name, address, ssh }) => resolveTarget(name, address, ssh, { environment })),
+  );
+  if (user !== 'root' && logins.every((login) => login.user !== user)) return;
+  throw new WizardError('usage', t`The copies need an account of their own on ${host}, not ${user}.`, {
+    why: t`Every host gets a key to all files of that account. An attacker on one host could take the account over, so it must be neither root nor your login on the cluster's hosts.`,
+    next: [
+      t`Create an account there that owns ${folder} and nothing else, and name it:`,
+      `--copy-to etcd-copies@${host.includes(':') ? `[${host}]` : host}:${folder}`,
+    ],
+  });
 }

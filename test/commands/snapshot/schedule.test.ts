@@ -1,4 +1,5 @@
 /** What `snapshot schedule` adds to a run. */
+import { userInfo } from 'node:os';
 import { expect, it } from 'vitest';
 import { buildScheduleRequest, type ScheduleOptions } from '../../../src/commands/snapshot/schedule.ts';
 import { RequestHome, runAround } from '../../operations/request-home.ts';
@@ -30,4 +31,17 @@ it('plans copies without their password', async () => {
     edit: { when: 'planned' },
     profile: { profile: { snapshots: { every: '1d', keep: 7, copies: { to: '/mnt/disk' } } } },
   });
+});
+
+it('refuses root and the hosts’ login as a new account for the copies', async () => {
+  const schedule = (user: string) => buildScheduleRequest(home.io(), 'lab', { copyTo: `${user}@nas.example:/srv` });
+  const { profile } = await home.load();
+  for (const user of ['root', profile.hosts[0]?.ssh.user ?? userInfo().username])
+    await expect(schedule(user)).rejects.toMatchObject({
+      code: 'usage',
+      message: `The copies need an account of their own on nas.example, not ${user}.`,
+    });
+  await schedule('backup');
+  await home.load('snapshots: { copies: { to: "ssh://root@nas.example/srv" } }');
+  await schedule('root');
 });

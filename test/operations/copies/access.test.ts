@@ -122,6 +122,7 @@ describe('the key for SSH', () => {
   const grantLogin = () => grant(`ssh://backup@127.0.0.1:${other.port}/srv`);
   const RESTRICTED = 'restrict,command="internal-sftp"';
   const ADVICE = 'Put this line into authorized_keys there, then run the same command again:';
+  const WARNING = { type: 'note', text: expect.stringContaining('can read and change all files of backup') };
   const refuse = () => ({ code: 1, stderr: 'Read-only file system\n' });
 
   it('is made once, opens only files, and comes with the accepted key of that host alone', async () => {
@@ -139,7 +140,7 @@ describe('the key for SSH', () => {
       io.paths.knownHosts,
       `${secrets.known_hosts}nas.example ${foreign}\n@revoked ${name} ${foreign}\n`,
     );
-    expect(await grantLogin()).toEqual({ secrets, shown: [] });
+    expect(await grantLogin()).toEqual({ secrets, shown: [WARNING] });
     const line = `${RESTRICTED} ${await readPublicKey(secrets['ssh-key'] ?? '', 'lab@etcd-wizard')}`;
     expect(allowed).toEqual([line, line]);
   });
@@ -154,7 +155,7 @@ describe('the key for SSH', () => {
       why: 'Read-only file system',
       next: [ADVICE, line],
     });
-    expect((await grantLogin()).shown).toEqual([{ type: 'note', text: `${ADVICE} ${line}` }]);
+    expect((await grantLogin()).shown).toEqual([WARNING, { type: 'note', text: `${ADVICE} ${line}` }]);
   });
 
   it('is not kept if the user cannot log in there', async () => {
