@@ -5,7 +5,15 @@ import { registerSecret } from '../base/secrets/known.ts';
 import { COPIES, COPY_SECRETS, type CopySecrets } from '../etcd/host-timers.ts';
 import type { Transport } from './transport.ts';
 
-/** @returns undefined if the host does not have the password */
+/** Root reads these files on other hosts, so what a host returns is checked like a packed cluster. */
+const FORMS: Record<keyof CopySecrets, RegExp> = {
+  password: /^[^\0\n]{1,4096}\n?$/,
+  'ssh-key': /^-----BEGIN OPENSSH PRIVATE KEY-----\n[A-Za-z0-9+/=\n]{1,8000}-----END OPENSSH PRIVATE KEY-----\n$/,
+  known_hosts: /^(?:[\w.:,[\]-]{1,300} [\w@.-]{1,60} [A-Za-z0-9+/=]{1,3000}\n){1,20}$/,
+  s3: /^[\x21-\x7e]{1,300}\n[\x21-\x7e]{1,300}\n$/,
+};
+
+/** A damaged file counts as missing. @returns undefined if the host does not have the password */
 export async function readCopySecrets(
   transport: Pick<Transport, 'exec'>,
   { signal }: { signal: AbortSignal },
@@ -19,8 +27,9 @@ export async function readCopySecrets(
       label: t`read the password of the copies`,
     });
     if (code !== 0) continue;
-    secrets[name] = stdout.toString();
-    registerSecret(secrets[name]);
+    const text = stdout.toString();
+    registerSecret(name === 's3' ? text.split('\n')[1] : text);
+    if (FORMS[name].test(text)) secrets[name] = text;
   }
   return secrets.password === undefined ? undefined : secrets;
 }

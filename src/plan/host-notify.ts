@@ -3,8 +3,9 @@
 import { posix } from 'node:path';
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { sha256 } from '../base/sha256.ts';
 import { NOTIFY } from '../etcd/host-timers.ts';
-import { needsSecret } from '../profile/notify-services.ts';
+import { findService, isUnencrypted, needsSecret } from '../profile/notify-services.ts';
 import type { Profile } from '../profile/schema.ts';
 import { planAction } from './action.ts';
 import { warn } from './finding.ts';
@@ -36,7 +37,8 @@ export function planHostNotices(cluster: ClusterView, view: HostView): Action[] 
   const { profile, hostNotices, notifySecret } = cluster.input;
   const { name, facts, layout } = view;
   if (layout.kind === 'embedded') return [];
-  if (profile.notify === undefined) return planTimerEnd(view, t`The profile does not ask for them (any more).`, NOTIFY);
+  if (profile.notify === undefined)
+    return planTimerEnd(view, t`The profile does not ask for them (any more).`, { only: NOTIFY });
   const wanted = hostNotices?.[name];
   if (wanted === undefined || !knowsSecret(cluster)) return [];
   const stale = wanted.files.filter(({ path, text }) => facts.files[path]?.content !== text);
@@ -54,6 +56,17 @@ export function planHostNotices(cluster: ClusterView, view: HostView): Action[] 
   });
 }
 
+const checkEncryption: Check = ({ input: { profile, notifySecret }, hosts }) => {
+  const [server = ''] = findService(profile.notify?.to ?? '')?.parts ?? [];
+  const sums = notifySecret === undefined ? hosts.map(({ facts }) => facts.files[SECRET_FILE]?.sha256) : [notifySecret];
+  if (!isUnencrypted(server) || sums.every((sum) => sum === undefined || sum === sha256(''))) return [];
+  return warn('notify-token-unencrypted', hosts, {
+    what: t`The hosts send the access token to ${server} unencrypted.`,
+    why: t`Others on the network can read it and use the account.`,
+    remedy: [t`Use an https:// address if the server has one.`],
+  });
+};
+
 /** The cluster works, so these are warnings. */
 export const checkHostNotices: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
@@ -65,7 +78,7 @@ export const checkHostNotices: Check = (cluster) => {
       why: t`It is kept on the hosts alone, and not in the profile.`,
       remedy: [t`To give it to them:`, `etcd-wizard notify ${profileArg}`],
     });
-  return hosts.flatMap(({ name, facts }) => {
+  const failures = hosts.flatMap(({ name, facts }) => {
     const result = facts.files[NOTIFY.result]?.content;
     const last = readLastResult(result);
     const why = isSetUp(last) && findSilence(result, input.now);
@@ -73,7 +86,14 @@ export const checkHostNotices: Check = (cluster) => {
     return warn('host-notify-failed', [name], {
       what: t`${name} could not write to you if the cluster needed help.`,
       why,
-      remedy: [t`It tries again every two minutes. To see why, on that host:`, `sudo ${WATCH_FILE} first`],
+      remedy: [
+        t`It keeps trying. To try at once, on that host:`,
+        `sudo ${WATCH_FILE} first`,
+        ...(needsSecret(notify) === 'no'
+          ? []
+          : [t`To replace an expired password or token:`, `etcd-wizard notify ${profileArg}`]),
+      ],
     });
   });
+  return [failures, checkEncryption(cluster)];
 };

@@ -33,7 +33,8 @@ export const listRenewalFiles = ({ ca }: Profile): string[] =>
 export function planHostRenewal({ input }: ClusterView, view: HostView): Action[] {
   const { name, facts } = view;
   const wanted = input.hostRenewals?.[name];
-  if (wanted === undefined) return planTimerEnd(view, t`The profile does not ask for it (any more).`, RENEWAL);
+  if (wanted === undefined)
+    return planTimerEnd(view, t`The profile does not ask for it (any more).`, { only: RENEWAL });
   const stale = wanted.files.filter(({ path, text }) => facts.files[path]?.content !== text);
   const last = readLastResult(facts.files[RENEWAL.result]?.content);
   const isRefused = last?.state === 'failed' && last.text.includes('refuses the login');

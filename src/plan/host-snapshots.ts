@@ -32,7 +32,11 @@ export function planHostSnapshots(cluster: ClusterView, view: HostView): Action[
   const { name, facts, layout } = view;
   const { snapshots } = profile;
   if (layout.kind === 'embedded') return [];
-  if (snapshots === undefined) return planTimerEnd(view, t`The profile does not ask for them (any more).`, SNAPSHOTS);
+  if (snapshots === undefined)
+    return planTimerEnd(view, t`The profile does not ask for them (any more).`, {
+      only: SNAPSHOTS,
+      keepsPassword: true,
+    });
   const wanted = hostSnapshots?.[name];
   const stale = wanted?.files.filter(({ path, text }) => facts.files[path]?.content !== text) ?? [];
   const last = readLastResult(facts.files[SNAPSHOTS.result]?.content);

@@ -123,27 +123,36 @@ const ENDS: readonly (readonly [HostTimer, id: string, title: string])[] = [
   [NOTIFY, 'host-notify-end', t`end the messages by the host itself`],
 ];
 
-/** Nothing for a host without timers. @param only the one that the profile no longer asks for */
+interface TimerEnd {
+  /** The timer that the profile no longer asks for. Default: all. */
+  only?: HostTimer;
+  /** The snapshots end on all hosts, which may be the last place that has the password of the copies. */
+  keepsPassword?: boolean;
+}
+
+/** Nothing for a host without timers. */
 export const planTimerEnd = (
   { name, facts }: { name: string; facts: Pick<HostFacts, 'files' | 'init'> },
   why: string,
-  only?: HostTimer,
+  { only, keepsPassword = false }: TimerEnd = {},
 ): Action[] =>
   ENDS.flatMap(([timer, id, title]) => {
     const settings = facts.files[timer.settings];
     if (settings === undefined || (only !== undefined && only !== timer)) return [];
     const isSystemd = facts.init !== 'openrc';
     const kept = timer === SNAPSHOTS ? readSnapshotFolder(settings.content) : undefined;
+    const hasCopies = kept !== undefined && /^copy_to=/m.test(settings.content ?? '');
+    const password = `${kept}/copies-password`;
+    const reason = kept === undefined ? why : t`${why} The snapshots stay in ${kept}.`;
     return planAction('mend', name, {
       id: `${id}:${name}`,
       title,
-      why: kept === undefined ? why : t`${why} The snapshots stay in ${kept}.`,
+      why: hasCopies && keepsPassword ? t`${reason} The password of the copies stays in ${password}.` : reason,
       commands: [
         ...(isSystemd ? [`systemctl disable --now ${timer.unit}.timer || true`] : []),
-        // This may be the last place that has it.
-        ...(kept !== undefined && /^copy_to=/m.test(settings.content ?? '')
-          ? [`cp -p ${COPIES.folder}/password ${kept}/copies-password || true`]
-          : []),
+        ...(hasCopies && keepsPassword ? [`cp -p ${COPIES.folder}/password ${password} || true`] : []),
+        // It would open all future copies.
+        ...(hasCopies && !keepsPassword ? [`rm -f ${password}`] : []),
         `rm -rf ${[timer.folder, ...Object.values(timer.starters), ...(timer.memory ? [timer.memory] : [])].join(' ')}`,
         ...(isSystemd ? ['systemctl daemon-reload'] : []),
       ],

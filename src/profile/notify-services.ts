@@ -73,6 +73,14 @@ export function readWay({
   return service === 'mail' ? { to, server: url, ...(login && { login }) } : { to };
 }
 
+/** Hosts put it into curl's configuration, where a line break begins another option. A webhook's secret is its URL. */
+export const isValidSecret = ({ to }: Pick<NotifyWay, 'to'>, secret: string): boolean =>
+  to === 'webhook' ? /^https?:\/\/[^\s"\\]+$/.test(secret) && URL.canParse(secret) : !/\p{Cc}/u.test(secret);
+
+/** A token sent to this URL can be read on the network. */
+export const isUnencrypted = (url: string): boolean =>
+  /^http:\/\/(?!(?:localhost|127(?:\.\d+){3}|\[::1\])(?:[:/]|$))/.test(url);
+
 /** maybe: only the user knows whether the topic is protected. */
 export function needsSecret(settings: Pick<NotifyWay, 'to' | 'login'>): 'yes' | 'maybe' | 'no' {
   const service = findService(settings.to)?.service;

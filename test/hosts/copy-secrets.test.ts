@@ -13,9 +13,9 @@ function read(files: Record<string, string>) {
 }
 
 it('the secrets of the copies that a host has are read as root, and hidden from then on', async () => {
-  const files = { password: 'Sorrel-17\n', s3: 'Yarrow-28\n' };
+  const files = { password: 'Sorrel-17\n', s3: 'Yarrow-28\nYarrow-29\n' };
   expect(await read(files)).toEqual(files);
-  expect(hideSecrets('Sorrel-17 and Yarrow-28')).toBe('[left out] and [left out]');
+  expect(hideSecrets('Sorrel-17 and Yarrow-29')).toBe('[left out] and [left out]');
 });
 
 it('a host without the password has none', async () => {

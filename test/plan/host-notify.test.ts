@@ -134,6 +134,17 @@ members='pi1=https://10.0.11.1:2379 pi2=https://10.0.21.1:2379 pi3=https://10.0.
     expect(still.findings[0]?.why).toMatch(/^Its timer has not run since /);
   });
 
+  it.each([
+    ['ntfy:http://ntfy.home/homelab', 'tk_1', ['notify-token-unencrypted']],
+    ['matrix:http://127.0.0.1.example/!a:home', 'tk_1', ['notify-token-unencrypted']],
+    ['ntfy:http://ntfy.home/homelab', '', []],
+    ['ntfy:http://127.0.0.1:8080/homelab', 'tk_1', []],
+  ])('to %s with the token "%s" get the warnings %j', async (to, token, ids) => {
+    const world = prepared({ to });
+    world.input.notifySecret = sha256(token);
+    expect((await plan(world)).findings.map(({ id }) => id)).toEqual(ids);
+  });
+
   it('end when the profile no longer asks for them, and with the cluster', async () => {
     const world = await worldWith(WELL);
     const removed = planCluster(world.input, {

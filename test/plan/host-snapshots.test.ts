@@ -5,6 +5,7 @@ import { COPIES, SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import { planUninstall } from '../../src/operations/uninstall/plan.ts';
 import { findCopyFailure } from '../../src/plan/copy-failure.ts';
 import { hashCopySecrets } from '../../src/plan/host-copies.ts';
+import { planTimerEnd } from '../../src/plan/host-timers.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { formatPlan } from '../../src/plan/render.ts';
 import type { ActionOf } from '../../src/plan/types.ts';
@@ -248,6 +249,13 @@ key=/etc/etcd/ssl/client-key.pem
       expect(plan(world).actions[0]?.commands.join('\n')).toMatch(
         /cp -p \S+\/password \S+\/copies-password[^\n]*\nrm -rf/,
       );
+      expect(plan(world).actions[0]?.why).toMatch(/The password of the copies stays in \S+\/copies-password\.$/);
+    });
+
+    it('take their password from a host that leaves the cluster', () => {
+      const commands = planTimerEnd({ name: 'pi3', facts: factsOf(worldOf({}), 'pi3') }, '')[0]?.commands.join('\n');
+      expect(commands).not.toContain('cp ');
+      expect(commands).toMatch(/rm -f \S+\/copies-password\nrm -rf \/etc\/etcd-wizard\/snapshots /);
     });
 
     it('wait for a password that nobody has', () => {

@@ -8,7 +8,13 @@ import { registerSecret } from '../../base/secrets/known.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import type { NotifySettings } from '../../profile/notify-schema.ts';
-import { findService, type NotifyService, needsSecret } from '../../profile/notify-services.ts';
+import {
+  findService,
+  isUnencrypted,
+  isValidSecret,
+  type NotifyService,
+  needsSecret,
+} from '../../profile/notify-services.ts';
 import { parseProfile } from '../../profile/parse.ts';
 import type { Profile, ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
@@ -63,13 +69,21 @@ export async function buildRequest(
     async around(converge, run) {
       const notifySecret = given ?? (await askSecret(io, notify, profile.name, run.interaction));
       checkSecret(notify, notifySecret);
+      // The plan warns about the other services; it never sees a webhook's URL.
+      if (notify.to === 'webhook' && isUnencrypted(notifySecret))
+        run.emit({
+          type: 'note',
+          text: t`The webhook uses http://, so others on the network can read its secret URL. Use https:// if you can.`,
+        });
       const { outcome, summary } = await converge({ ...request, notifySecret }, run);
       const isSet = outcome !== 'declined' && outcome !== 'nothing-to-do';
       return {
         outcome,
         summary: [
           ...summary,
-          ...(isSet ? [t`Each host has sent you a test message. If one is missing, look for it as spam.`] : []),
+          ...(isSet
+            ? [t`The service has accepted a test message from each host. If one is missing, check your spam folder.`]
+            : []),
         ],
       };
     },
@@ -110,7 +124,7 @@ function parseChanged(file: ProfileFile): Profile {
 
 const PROMPTS: Partial<Record<NotifyService, string>> = {
   ntfy: t`Access token of the topic; empty if everybody may write to it`,
-  matrix: t`Access token of the account that writes`,
+  matrix: t`Long-lived access token of the sending account (one copied from Element may expire)`,
   mail: t`Password for the mail server`,
   webhook: t`Address of the webhook, beginning with https://`,
 };
@@ -132,10 +146,10 @@ async function askSecret(
 }
 
 /** @throws WizardError `usage` */
-function checkSecret({ to }: NotifySettings, secret: string): void {
-  const isAddress = /^https?:\/\/[^\s"\\]+$/.test(secret) && URL.canParse(secret);
-  if (to === 'webhook' && !isAddress)
-    throw new WizardError('usage', t`This is no address of a webhook.`, {
-      why: t`It begins with https:// or http://, and has no blanks. It is not shown, since who knows it can write there.`,
-    });
+function checkSecret(notify: NotifySettings, secret: string): void {
+  if (isValidSecret(notify, secret)) return;
+  if (notify.to !== 'webhook') throw new WizardError('usage', t`The password or token contains a control character.`);
+  throw new WizardError('usage', t`This is no address of a webhook.`, {
+    why: t`It begins with https:// or http://, and has no blanks. It is not shown, since who knows it can write there.`,
+  });
 }

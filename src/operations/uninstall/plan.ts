@@ -74,7 +74,7 @@ function planHost({ input: { stamp } }: ClusterView, view: HostView): Action[] {
   ];
   return [
     ...stopping,
-    ...planTimerEnd(view, t`The cluster ends.`),
+    ...planTimerEnd(view, t`The cluster ends.`, { keepsPassword: true }),
     ...(kubelet && kubeletIsOurs && exists(kubelet.dropIn)
       ? planAction('mend', name, {
           id: `stop-kubelet:${name}`,

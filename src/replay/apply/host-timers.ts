@@ -6,12 +6,14 @@ import { t } from '../../base/language.ts';
 import { registerSecret } from '../../base/secrets/known.ts';
 import { COPIES, type HostTimer, NOTIFY, RENEWAL, SNAPSHOTS } from '../../etcd/host-timers.ts';
 import { putBundle } from '../../hosts/bundle.ts';
-import type { RemoteFile } from '../../hosts/transport.ts';
+import { readCopySecrets } from '../../hosts/copy-secrets.ts';
+import type { RemoteFile, Transport } from '../../hosts/transport.ts';
 import { readCopyResult } from '../../plan/copy-failure.ts';
-import { COPY_FILE, COPY_SECRET_FILES } from '../../plan/host-copies.ts';
+import { COPY_FILE } from '../../plan/host-copies.ts';
 import { SECRET_FILE } from '../../plan/host-notify.ts';
 import { LOGIN_FILE } from '../../plan/host-renewal.ts';
 import type { ActionOf, HostTimerFiles } from '../../plan/types.ts';
+import { isValidSecret, needsSecret } from '../../profile/notify-services.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
 import { runScript } from './run-on.ts';
@@ -51,11 +53,21 @@ export async function setUpHostSnapshots(context: ApplyContext, action: ActionOf
 
 /** With an empty result: the last one may be about another place. */
 async function listCopyFiles(context: ApplyContext, host: string): Promise<RemoteFile[]> {
-  const own = Object.entries(context.copySecrets ?? {}).map(([name, text]) => [posix.join(COPIES.folder, name), text]);
-  const secrets = own.length > 0 ? own : await findSecrets(context, host, COPY_SECRET_FILES);
+  const { profile, signal } = context;
+  const secrets =
+    context.copySecrets ?? (await findOnHosts(context, host, (each) => readCopySecrets(each, { signal })));
+  if (secrets === undefined)
+    throw new WizardError('state', t`No host has a valid password for the copies.`, {
+      next: [t`To give it to them:`, `etcd-wizard snapshot schedule ${profile.name} --copy-password-file FILE`],
+    });
   return [
     { path: COPIES.result, content: Buffer.alloc(0), mode: 0o644, ...ROOT },
-    ...secrets.map(([path = '', text = '']) => ({ path, content: Buffer.from(text), mode: 0o600, ...ROOT })),
+    ...Object.entries(secrets).map(([name, text]) => ({
+      path: posix.join(COPIES.folder, name),
+      content: Buffer.from(text),
+      mode: 0o600,
+      ...ROOT,
+    })),
   ];
 }
 
@@ -97,9 +109,7 @@ function inTurn(context: ApplyContext, work: () => Promise<void>): Promise<void>
 
 /** Sends a test message, which shows that the service takes it from this host. */
 export async function setUpHostNotices(context: ApplyContext, action: ActionOf<'host-notify'>): Promise<void> {
-  const [[, found = ''] = []] =
-    context.notifySecret === undefined ? await findSecrets(context, action.host, [SECRET_FILE]) : [];
-  const content = Buffer.from(context.notifySecret ?? found);
+  const content = Buffer.from(context.notifySecret ?? (await findNotifySecret(context, action.host)));
   await setUpTimer(context, NOTIFY, action, {
     folderMode: 0o755,
     secrets: [{ path: SECRET_FILE, content, mode: 0o600, ...ROOT }],
@@ -110,28 +120,40 @@ export async function setUpHostNotices(context: ApplyContext, action: ActionOf<'
   });
 }
 
-/** Those of the host itself, else of another one. @returns path and text; none if no host has the first one */
-async function findSecrets(
-  { transports, signal }: ApplyContext,
+/** Asks the host itself, then the others. */
+async function findOnHosts<T>(
+  context: ApplyContext,
   host: string,
-  [first = '', ...more]: readonly string[],
-): Promise<(readonly [string, string])[]> {
-  const read = async (name: string, path: string): Promise<(readonly [string, string])[]> => {
-    const { code, stdout } = await getTransport({ transports }, name).exec('cat -- "$1" 2>/dev/null', {
-      args: [path],
+  read: (transport: Transport) => Promise<T | undefined>,
+): Promise<T | undefined> {
+  for (const name of new Set([host, ...context.transports.keys()])) {
+    const found = await read(getTransport(context, name));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** @throws WizardError if no host has one that fits the service */
+async function findNotifySecret(context: ApplyContext, host: string): Promise<string> {
+  const { profile, signal } = context;
+  const { notify } = profile;
+  if (notify === undefined || needsSecret(notify) === 'no') return '';
+  const found = await findOnHosts(context, host, async (transport) => {
+    const { code, stdout } = await transport.exec('cat -- "$1" 2>/dev/null', {
+      args: [SECRET_FILE],
       privileged: true,
       signal,
       label: t`read the password or token that another host has`,
     });
-    if (code !== 0) return [];
-    registerSecret(stdout.toString());
-    return [[path, stdout.toString()]];
-  };
-  for (const name of [host, ...[...transports.keys()].filter((each) => each !== host)]) {
-    const found = await read(name, first);
-    if (found.length > 0) return [...found, ...(await Promise.all(more.map((path) => read(name, path)))).flat()];
-  }
-  return [];
+    // An editor may have added the line break.
+    const secret = stdout.toString().replace(/\n$/, '');
+    registerSecret(secret);
+    return code === 0 && isValidSecret(notify, secret) ? secret : undefined;
+  });
+  if (found !== undefined) return found;
+  throw new WizardError('state', t`No host has a valid password or token for ${notify.to}.`, {
+    next: [t`To give it to them:`, `etcd-wizard notify ${profile.name}`],
+  });
 }
 
 interface Setup {

@@ -38,7 +38,10 @@ async function setUp(
       return { code: stdout === undefined ? 1 : 0, stdout };
     });
   const context: Partial<ApplyContext> = {
-    profile: profileOf({ snapshots: { every: '1d', copies: { to: '/mnt/usb' } } }),
+    profile: profileOf({
+      snapshots: { every: '1d', copies: { to: '/mnt/usb' } },
+      notify: { to: 'ntfy:https://ntfy.example/a' },
+    }),
     transports: new Map(Object.entries(hosts).map(([host, files]) => [host, connect(host, files)])),
     touched: new Set(),
     emit: () => undefined,
@@ -53,6 +56,12 @@ async function setUp(
 it.each<[string, Record<string, Files>, given: string | undefined, used: string]>([
   ['its own', { pi1: { [SECRET_FILE]: 'tk_own' }, pi2: { [SECRET_FILE]: 'tk_other' } }, undefined, 'tk_own'],
   ['another host’s if it has none', { pi1: {}, pi2: {}, pi3: { [SECRET_FILE]: 'tk_third' } }, undefined, 'tk_third'],
+  [
+    'the next one if a host has more than one line',
+    { pi1: {}, pi2: { [SECRET_FILE]: 'tk_a\ntk_b' }, pi3: { [SECRET_FILE]: 'tk_third' } },
+    undefined,
+    'tk_third',
+  ],
   ['the one that the user gives', { pi1: { [SECRET_FILE]: 'tk_own' } }, 'tk_given', 'tk_given'],
 ])('a host sends messages with %s as its token', async (_which, hosts, notifySecret, used) => {
   const { installed } = await setUp(setUpHostNotices, hosts, { notifySecret });
@@ -60,21 +69,24 @@ it.each<[string, Record<string, Files>, given: string | undefined, used: string]
   expect(installed.pi1?.match(/tk_\w+/g)).toEqual([used]);
 });
 
-it('a host without secrets for copies gets all of another host’s, in a folder for root alone', async () => {
-  const secrets = { password: 'pw-1234', 'ssh-key': 'key-1234', known_hosts: 'nas-1234' };
+it('a host without secrets for copies gets the valid ones of another host, in a folder for root alone', async () => {
+  const secrets = { password: 'pw-1234', s3: 'id-1234\nkey-1234\n', known_hosts: '@cert-authority * damaged-1234\n' };
   const files = Object.fromEntries(Object.entries(secrets).map(([name, text]) => [`${COPIES.folder}/${name}`, text]));
   const { installed, touched } = await setUp(setUpHostSnapshots, { pi1: {}, pi2: files });
   expect([touched, hideKnown('key-1234', '*')]).toEqual([['pi1'], '*']);
   expect(installed.pi1).toContain(`folder\t0700\troot\troot\t${COPIES.folder}\n`);
-  expect(installed.pi1?.match(/\w+-1234/g)?.sort()).toEqual(Object.values(secrets).sort());
+  expect(installed.pi1?.match(/\w+-1234/g)?.sort()).toEqual(['id-1234', 'key-1234', 'pw-1234']);
 });
 
 it('hosts begin their copies one after the other, because all write to the same place', async () => {
-  expect(await setUp(setUpHostSnapshots, { pi1: {}, pi2: {} }, {}, ['pi1', 'pi2'])).toMatchObject({ most: 1 });
+  expect(
+    await setUp(setUpHostSnapshots, { pi1: {}, pi2: {} }, { copySecrets: { password: 'word' } }, ['pi1', 'pi2']),
+  ).toMatchObject({ most: 1 });
 });
 
 it('copies to a disk fail only if every host reports that it has none', async () => {
-  const absent = { [COPIES.result]: 'copies: absent 1700000000 There is no disk.' };
+  const password = { [`${COPIES.folder}/password`]: 'word' };
+  const absent = { ...password, [COPIES.result]: 'copies: absent 1700000000 There is no disk.' };
   const copied = { [COPIES.result]: 'copies: ok 1700000000 Copied.' };
   await expect(setUp(setUpHostSnapshots, { pi1: absent, pi2: absent, pi3: absent })).rejects.toMatchObject({
     message: 'No host has a disk of its own at /mnt/usb, so nothing is copied.',
