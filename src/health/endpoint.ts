@@ -189,11 +189,16 @@ export class EndpointClient extends GrpcConnection {
    * @throws EndpointError also for a revision that was compacted
    */
   hashKeys(revision = 0): Promise<KeysHash> {
-    return this.#call('Maintenance/HashKV', { 1: BigInt(revision) }, (answer) => ({
-      revision: revision || (answer.messages(1)[0]?.number(3) ?? 0),
-      hash: answer.number(2),
-      compacted: Math.max(0, Number(BigInt.asIntN(64, BigInt(answer.id(3))))),
-    }));
+    return this.#call(
+      'Maintenance/HashKV',
+      { 1: BigInt(revision) },
+      (answer) => ({
+        revision: revision || (answer.messages(1)[0]?.number(3) ?? 0),
+        hash: answer.number(2),
+        compacted: Math.max(0, Number(BigInt.asIntN(64, BigInt(answer.id(3))))),
+      }),
+      LONG,
+    );
   }
 
   /** The member's whole database, and at its end the SHA-256 of that. @throws EndpointError */

@@ -27,8 +27,8 @@ export type RunEvent =
       sha256: string;
       verified: boolean;
     }
-  /** A drill has restored a snapshot on that host. `at`: when it was saved, ISO 8601; absent: just now. */
-  | { type: 'restored'; host: string; revision: number; at?: string; elapsedMs: number }
+  /** A drill has restored a snapshot on that host. `at`: when it was saved, ISO 8601; absent: just now. `verified`: it has the cluster's data. */
+  | { type: 'restored'; host: string; revision: number; at?: string; elapsedMs: number; verified: boolean }
   /** A drill has stopped that member. `pauseMs`: the longest time for which a client could not write. */
   | { type: 'outage'; host: string; pauseMs: number; writes: number }
   /** Sizes of a member's database, in bytes. */

@@ -32,6 +32,7 @@ describe('drill', () => {
       expect(report).toMatch(new RegExp(`${name} can restore the data: revision \\d+, in \\d+\\.\\d s`));
       expect(report).toMatch(new RegExp(`Without ${name} a client could not write for \\d\\.\\d s`));
     }
+    expect(report.match(/Verified: its data matches/g)).toHaveLength(3);
     expect(report).toMatch(/\d{2,} keys written meanwhile, none was lost/);
     expect(await run('health', 'homelab', '--once')).toMatch(/It last passed a drill at 20\d\d-/);
     for (const host of lab.hosts)
@@ -57,14 +58,23 @@ describe('drill', () => {
     240_000,
   );
 
-  it('restores what the hosts have saved, and starts a member that is off', async () => {
+  it('verifies what the hosts have saved, with users enabled, and starts a member that is off', async () => {
+    await askEtcd(lab, 'put', 'some', 'data');
+    await askEtcd(lab, 'user', 'add', 'root', '--no-password');
+    for (const { name } of lab.hosts) {
+      await askEtcd(lab, 'user', 'add', name, '--no-password');
+      await askEtcd(lab, 'user', 'grant-role', name, 'root');
+    }
+    expect(await askEtcd(lab, 'auth', 'enable')).toContain('Enabled');
     await run('snapshot', 'schedule', 'homelab', '--yes');
     await lab.host(1).sh('systemctl stop etcd');
     const events = (await run('drill', 'homelab', '--yes', '--json'))
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line));
-    expect(events.filter(({ type }) => type === 'restored')).toMatchObject(Array(3).fill({ at: expect.any(String) }));
+    expect(events.filter(({ type }) => type === 'restored')).toMatchObject(
+      Array(3).fill({ at: expect.any(String), verified: true }),
+    );
     expect(events.filter(({ type }) => type === 'outage')).toHaveLength(3);
     expect(await listKeys()).toBe('');
   }, 240_000);

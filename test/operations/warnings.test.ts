@@ -175,11 +175,12 @@ it('operations tell what the file has', async () => {
 
 it('a drill reports what it has shown, with the shortest of breaks', () => {
   const outage = { host: 'pi2', count: 1, lost: 0, pauseMs: 49 };
-  const restored = { host: 'pi2', revision: 7, elapsedMs: 1250 };
+  const restored = { host: 'pi2', revision: 7, elapsedMs: 1250, comparison: 'unknown' as const };
   expect(formatReport({ renewal: 'by-hand', restores: [restored], outages: [outage] })).toEqual([
     'The drill has proved:',
     '  Certificates: an external CA signs them, which cannot be tried out.',
     '  pi2 can restore the data: revision 7, in 1.3 s.',
+    '    Not compared with the cluster, which has no checksum for that revision. This is normal after a compaction.',
     '  Without pi2 a client could not write for 0.0 s.',
     '  1 key written meanwhile, none was lost.',
   ]);

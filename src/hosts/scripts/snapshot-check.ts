@@ -18,11 +18,20 @@ for folder in "$@"; do
   if [ -d "$folder" ] && [ -w "$folder" ] && [ "\${there:-0}" -gt "$needed" ]; then printf '%s\\n' "folder $folder"; break; fi
 done`;
 
+/** Reads a certificate and its key from standard input, each up to an empty line. */
+const READ_LOGIN = `read_pem() { while IFS= read -r line && [ -n "$line" ]; do printf '%s\\n' "$line"; done; }
+certificate=$(read_pem)
+key=$(read_pem)
+`;
+
 /**
- * $1 folder, $2 the member's data directory, then revisions. The snapshot comes on standard input. Prints `hash REVISION JSON` for each revision that the restored
- * member has; 0 is its last one. It listens on sockets in a folder of its own only, and that folder goes with the script.
+ * $1 folder, $2 the member's data directory, then revisions. Prints `hash REVISION JSON` for each revision that the restored member has;
+ * 0 is its last one. It listens on sockets in a folder of its own only, and that folder goes with the script.
+ *
+ * With users enabled, etcd reports checksums to root alone. So the member trusts one self-signed certificate with that name, which is
+ * also its server certificate.
  */
-export const CHECK_SNAPSHOT = `set -u
+const CHECK = `set -u
 umask 077
 LC_ALL=C; export LC_ALL
 ${FIND_TOOLS}
@@ -47,7 +56,8 @@ fresh "$work"
 trap clean EXIT
 trap 'exit 143' HUP INT TERM PIPE
 find_tools "$data" || fail "$missing"
-mkdir box && cat >box/file.db 2>log && give box || fail 'the snapshot could not be stored there'
+mkdir box && cat >box/file.db 2>log && printf '%s\\n' "$certificate" >box/root.pem &&
+  printf '%s\\n' "$key" >box/root-key.pem && give box || fail 'the snapshot could not be stored there'
 idle='nice -n 19'
 ! command -v ionice >/dev/null || idle="$idle ionice -c 3"
 # Only the programs work in this folder.
@@ -56,21 +66,25 @@ within $idle "$restore" snapshot restore file.db --data-dir data >log 2>&1 || fa
 rm box/file.db
 # The address of a socket: a host and a port as its name, in this folder.
 # In the place of the shell that starts it, so that its process is known.
-(cd box && launch=exec && plain $idle "$etcd" --data-dir data --listen-client-urls unix://client:1 \\
-  --advertise-client-urls unix://client:1 --listen-peer-urls unix://peer:1) >log 2>&1 </dev/null &
+(cd box && launch=exec && plain $idle "$etcd" --data-dir data --listen-client-urls unixs://client:1 \\
+  --advertise-client-urls unixs://client:1 --listen-peer-urls unix://peer:1 \\
+  --cert-file root.pem --key-file root-key.pem --trusted-ca-file root.pem --client-cert-auth) >log 2>&1 </dev/null &
 member=$!
-ask() { within "$etcdctl" --endpoints unix://client:1 --command-timeout 600s "$@" 2>/dev/null; }
-until ask endpoint status >/dev/null; do
+ask() { within "$etcdctl" --endpoints unixs://client:1 --cert root.pem --key root-key.pem --insecure-skip-tls-verify "$@"; }
+until ask endpoint status >/dev/null 2>&1; do
   kill -0 "$member" 2>/dev/null || fail 'the restored member did not start'
   sleep 1
 done
 for revision in "$@"; do
-  said=$(ask endpoint hashkv --rev "$revision" -w json) && printf '%s\\n' "hash $revision $said"
+  said=$(ask --command-timeout 600s endpoint hashkv --rev "$revision" -w json) && printf '%s\\n' "hash $revision $said"
 done
 exit 0`;
 
-/** The same for a snapshot on the host: its path comes first. */
-export const CHECK_HOST_SNAPSHOT = `[ -r "$1" ] || { printf '%s\\n' "@! $1 is not there"; exit 70; }
+/** Standard input has the certificate and its key, then the snapshot. */
+export const CHECK_SNAPSHOT = `${READ_LOGIN}${CHECK}`;
+
+/** The same for a snapshot on the host: its path is the first argument. */
+export const CHECK_HOST_SNAPSHOT = `${READ_LOGIN}[ -r "$1" ] || { printf '%s\\n' "@! $1 is not there"; exit 70; }
 exec <"$1"
 shift
-${CHECK_SNAPSHOT}`;
+${CHECK}`;

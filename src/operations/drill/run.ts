@@ -44,6 +44,12 @@ function createDrill(command: string): Operation {
 /** Half a second is what people notice. */
 const formatSeconds = (ms: number): string => t`${(ms / 1000).toFixed(1)} s`;
 
+const COMPARISONS = {
+  equal: t`Verified: its data matches the cluster’s at that revision.`,
+  different: t`Warning: its data differs from the cluster’s at that revision. This is expected only if the cluster was restored since.`,
+  unknown: t`Not compared with the cluster, which has no checksum for that revision. This is normal after a compaction.`,
+};
+
 export function formatReport({ renewal, restores, outages }: DrillReport): string[] {
   const writes = outages.reduce((sum, { count }) => sum + count, 0);
   return [
@@ -51,14 +57,14 @@ export function formatReport({ renewal, restores, outages }: DrillReport): strin
     renewal === 'by-hand'
       ? `  ${t`Certificates: an external CA signs them, which cannot be tried out.`}`
       : `  ${t`All certificates can be renewed.`}`,
-    ...restores.map(
-      ({ host, revision, elapsedMs, at }) =>
-        `  ${
-          at === undefined
-            ? t`${host} can restore the data: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
-            : t`${host} can restore its snapshot of ${formatMoment(new Date(at))}: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
-        }`,
-    ),
+    ...restores.flatMap(({ host, revision, elapsedMs, at, comparison }) => [
+      `  ${
+        at === undefined
+          ? t`${host} can restore the data: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
+          : t`${host} can restore its snapshot of ${formatMoment(new Date(at))}: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
+      }`,
+      `    ${COMPARISONS[comparison]}`,
+    ]),
     ...outages.map(
       ({ host, pauseMs }) => `  ${t`Without ${host} a client could not write for ${formatSeconds(pauseMs)}.`}`,
     ),

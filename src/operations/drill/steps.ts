@@ -3,8 +3,11 @@
 import { posix } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { unlessAborted } from '../../base/parallel.ts';
 import { RENEWAL } from '../../etcd/host-timers.ts';
 import { getLayout } from '../../etcd/layout.ts';
+import { compareHashes, type KeysHash, parseSnapshotName } from '../../etcd/snapshot-file.ts';
+import type { EndpointClient } from '../../health/endpoint.ts';
 import { EndpointError } from '../../health/failure.ts';
 import { withLinks } from '../../health/wait.ts';
 import { type Writes, writeMeanwhile } from '../../health/writing-client.ts';
@@ -18,7 +21,7 @@ import { runScript } from '../../replay/apply/run-on.ts';
 import { splitLines } from '../../replay/apply/script-output.ts';
 import { assertQuorumWithout, getHealthTarget, startMember, waitForMembers } from '../../replay/apply/start.ts';
 import type { ApplyContext } from '../../replay/options.ts';
-import { restoreAside } from '../../replay/snapshot/check.ts';
+import { readHash, restoreAside } from '../../replay/snapshot/check.ts';
 
 interface Restored {
   host: string;
@@ -26,6 +29,8 @@ interface Restored {
   elapsedMs: number;
   /** When it was saved, epoch milliseconds; absent: just now. */
   at?: number;
+  /** With the member's data at that revision. */
+  comparison: ReturnType<typeof compareHashes>;
 }
 
 /** What a drill has shown. Durations in milliseconds. */
@@ -78,37 +83,52 @@ export async function tryRestore(
   const transport = getTransport(context, host);
   const { dataDir } = getLayout(profile, { name: host, init: transport.init });
   const place = { transport, folders: ['/var/tmp', posix.dirname(dataDir)], dataDir, privileged: true };
-  const shared = {
-    version,
-    revision: 0,
-    hashes: [],
-    signal,
-    onProgress: () => undefined,
-    next: snapshot
-      ? [t`It is of no use. Save another one on that host:`, `sudo ${SAVE_SCRIPT} now`]
-      : [t`See what is wrong:`, `etcd-wizard doctor ${profileArg}`],
-  };
+  const seeDoctor = [t`See what is wrong:`, `etcd-wizard doctor ${profileArg}`];
+  const next = snapshot ? [t`It is of no use. Save another one on that host:`, `sudo ${SAVE_SCRIPT} now`] : seeDoctor;
+  const saved = snapshot && parseSnapshotName(posix.basename(snapshot.path))?.revision;
   emit({ type: 'waiting', host, reason: t`restores the copy into a throw-away member` });
-  const began = performance.now();
   const target = await getHealthTarget(context);
-  const restored = snapshot
-    ? await restoreAside(place, { ...shared, source: { hostPath: snapshot.path }, bytes: snapshot.bytes })
-    : await withLinks({ ...target, members: target.members.filter(({ name }) => name === host) }, async ([link]) => {
-        const bytes = (await link?.sample())?.dbBytes ?? 0;
-        const client = link?.client;
-        if (client === undefined) throw new WizardError('bug', t`No connection to ${host}.`);
-        const open = async function* () {
-          for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) yield part.bytes;
-        };
-        return restoreAside(place, { ...shared, source: { open }, bytes });
-      });
-  const result = {
-    host,
-    revision: restored.at(-1)?.revision ?? 0,
-    elapsedMs: Math.round(performance.now() - began),
-  };
-  report.restores.push({ ...result, ...(snapshot && { at: snapshot.at }) });
-  emit({ type: 'restored', ...result, ...(snapshot && { at: new Date(snapshot.at).toISOString() }) });
+  const members = target.members.filter(({ name }) => name === host);
+  const { comparison, ...result } = await withLinks({ ...target, members }, async ([link]) => {
+    if (link === undefined) throw new WizardError('bug', t`No connection to ${host}.`);
+    const { dbBytes = 0, failedAt } = await link.sample();
+    const { client } = link;
+    const hashes = failedAt
+      ? []
+      : await unlessAborted(snapshot ? readPastHash(client, saved) : readHash(client), signal);
+    const open = async function* () {
+      for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) yield part.bytes;
+    };
+    const began = performance.now();
+    const restored = await restoreAside(place, {
+      ...{ version, revision: 0, hashes, signal, next, onProgress: () => undefined },
+      source: snapshot ? { hostPath: snapshot.path } : { open },
+      bytes: snapshot?.bytes ?? dbBytes,
+    });
+    return {
+      host,
+      revision: Math.max(...restored.map(({ revision }) => revision)),
+      elapsedMs: Math.round(performance.now() - began),
+      comparison: compareHashes(hashes, restored),
+    };
+  });
+  // An older snapshot may differ for a good reason: after a restore the cluster uses the same revisions again.
+  if (comparison === 'different' && snapshot === undefined)
+    throw new WizardError('proof', t`The restored data differs from that of ${host}.`, {
+      host,
+      why: t`Its disk or its database may be damaged.`,
+      next: seeDoctor,
+    });
+  report.restores.push({ ...result, comparison, ...(snapshot && { at: snapshot.at }) });
+  const verified = comparison === 'equal';
+  emit({ type: 'restored', ...result, verified, ...(snapshot && { at: new Date(snapshot.at).toISOString() }) });
+}
+
+/** An idle cluster is compacted up to its current revision, whose checksum etcd then gives only as the latest one. */
+async function readPastHash(client: EndpointClient, revision: number | undefined): Promise<KeysHash[]> {
+  if (revision === undefined) return [];
+  const past = await readHash(client, revision);
+  return past.length > 0 ? past : (await readHash(client)).filter((latest) => latest.revision === revision);
 }
 
 /** Without a byte for this long the member is given up. */

@@ -5,8 +5,11 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { compareHashes, type KeysHash } from '../../etcd/snapshot-file.ts';
 import { getMinorVersion } from '../../etcd/versions.ts';
+import type { EndpointClient } from '../../health/endpoint.ts';
+import { EndpointError } from '../../health/failure.ts';
 import { CHECK_HOST_SNAPSHOT, CHECK_SNAPSHOT, PROBE_TOOLS } from '../../hosts/scripts/snapshot-check.ts';
 import type { Transport } from '../../hosts/transport.ts';
+import { createCa } from '../../pki/ca.ts';
 import { formatBytes } from '../../terminal/units.ts';
 import { splitLines } from '../apply/script-output.ts';
 import { readFileParts } from './file.ts';
@@ -99,12 +102,33 @@ async function findFolder(
   return folder;
 }
 
+/** A certificate for etcd's user root that only one throw-away member trusts. Valid from 1970 on, whatever the host's clock says. */
+async function createRootLogin(): Promise<Buffer> {
+  const { certificatePem, keyPem } = await createCa({
+    commonName: 'root',
+    keyAlgorithm: 'ecdsa-p256',
+    validityDays: 200 * 365,
+    now: 0,
+  });
+  return Buffer.from(`${certificatePem.trim()}\n\n${keyPem.trim()}\n\n`);
+}
+
+/** @returns nothing if etcd denies it, or has compacted that revision @throws EndpointError */
+export async function readHash(client: EndpointClient, revision?: number): Promise<KeysHash[]> {
+  try {
+    return [await client.hashKeys(revision)];
+  } catch (thrown) {
+    if (thrown instanceof EndpointError && thrown.stage === 'etcd') return [];
+    throw thrown;
+  }
+}
+
 /**
  * Restores it into a throw-away member, which is removed again.
  * @returns checksums of the restored data, the last one at its last revision
  * @throws WizardError `proof` if etcd cannot restore it, `unsupported` without tools or free space
  */
-export async function restoreAside(place: CheckPlace, options: CheckOptions): Promise<KeysHash[]> {
+export async function restoreAside(place: CheckPlace, options: CheckOptions): Promise<[KeysHash, ...KeysHash[]]> {
   const { transport, dataDir = '', privileged } = place;
   const { source, bytes, revision, hashes, signal, onProgress } = options;
   const name = describePlace(transport);
@@ -112,18 +136,26 @@ export async function restoreAside(place: CheckPlace, options: CheckOptions): Pr
   const onSent = (sent: number) => onProgress(name, sent / bytes);
   const revisions = [...new Set([...hashes.map((each) => each.revision), revision, 0])];
   const isThere = 'hostPath' in source;
+  const login = await createRootLogin();
   const { code, stdout, stderr } = await transport.exec(isThere ? CHECK_HOST_SNAPSHOT : CHECK_SNAPSHOT, {
     args: [...(isThere ? [source.hostPath] : []), folder, dataDir, ...revisions.map(String)],
-    ...(!isThere && { input: () => ('path' in source ? readFileParts(source.path, onSent) : source.open(onSent)) }),
+    async *input() {
+      yield login;
+      if (!isThere) yield* 'path' in source ? readFileParts(source.path, onSent) : source.open(onSent);
+    },
     privileged,
     timeoutMs: CHECK_MS,
     signal,
     label: t`restore it into a throw-away member`,
   });
   const lines = splitLines(stdout);
-  if (code === 0) return lines.flatMap(parseHash);
-  const reason = lines.find((line) => line.startsWith('@! '))?.slice(3) ?? t`the check ended early`;
   const evidence = splitLines(stderr).slice(-5);
+  if (code === 0) {
+    const [first, ...others] = lines.flatMap(parseHash);
+    if (first) return [first, ...others];
+    throw new WizardError('unsupported', t`the restored member did not report a checksum.`, { evidence });
+  }
+  const reason = lines.find((line) => line.startsWith('@! '))?.slice(3) ?? t`the check ended early`;
   // It says nothing about the file.
   if (/no space left|quota exceeded/i.test(evidence.join(' ')))
     throw new WizardError(

@@ -21,7 +21,7 @@ import type { Profile } from '../../profile/schema.ts';
 import { formatBytes } from '../../terminal/units.ts';
 import type { ConvergeOptions } from '../options.ts';
 import { requireMemberAccess } from '../prove.ts';
-import { type Check, type CheckPlace, checkSnapshot } from './check.ts';
+import { type Check, type CheckPlace, checkSnapshot, readHash } from './check.ts';
 import { type Copy, copySnapshot, publishCopy } from './copy.ts';
 import { readFileContent } from './file.ts';
 
@@ -54,8 +54,6 @@ export interface SavedSnapshot {
   check: Check | string[];
 }
 
-/** To read all keys of a large database from a slow disk. */
-const HASH_MS = 10 * 60_000;
 /** The rest of the time is for the verification. */
 const COPY_SHARE = 0.5;
 const SEND_SHARE = 0.3;
@@ -71,19 +69,16 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
   const place = { folder, folderOption, expectedBytes: sample.dbBytes ?? 0 };
   const at = new Date();
   const report = createReporter(emit);
-  const taken = await withLinks(
-    { ...target, members: [{ name, clientUrl: source.url }], timeouts: { request: HASH_MS } },
-    async ([link]) => {
-      if (link === undefined) throw new WizardError('bug', t`${name} has no connection.`);
-      await link.sample();
-      return copyWithHashes(link.client, {
-        ...place,
-        signal,
-        onProgress: (received, share) =>
-          report(name, t`${formatBytes(received)} of its data received`, share * COPY_SHARE),
-      });
-    },
-  ).catch((thrown: unknown) => {
+  const taken = await withLinks({ ...target, members: [{ name, clientUrl: source.url }] }, async ([link]) => {
+    if (link === undefined) throw new WizardError('bug', t`${name} has no connection.`);
+    await link.sample();
+    return copyWithHashes(link.client, {
+      ...place,
+      signal,
+      onProgress: (received, share) =>
+        report(name, t`${formatBytes(received)} of its data received`, share * COPY_SHARE),
+    });
+  }).catch((thrown: unknown) => {
     throw explain(thrown, options, name);
   });
   const { copy, content, hashes } = taken;
@@ -140,16 +135,6 @@ async function copyWithHashes(client: EndpointClient, options: Parameters<typeof
     return { copy, content, hashes: isComparable ? hashes : await readHash(client, content.revision) };
   } catch (thrown) {
     await rm(copy.path, { force: true });
-    throw thrown;
-  }
-}
-
-/** Users and roles may deny it, and a compaction may have removed the revision: the data is then not compared. */
-async function readHash(client: EndpointClient, revision?: number): Promise<KeysHash[]> {
-  try {
-    return [await client.hashKeys(revision)];
-  } catch (thrown) {
-    if (thrown instanceof EndpointError && thrown.stage === 'etcd') return [];
     throw thrown;
   }
 }

@@ -112,7 +112,26 @@ describe('the restore', () => {
     expect(await perform(tryRestore, { version: '3.5.16' }, answer)).toContain('type: restored');
   });
 
-  const snapshot = { path: '/srv/last.db', bytes: 4096, at: Date.UTC(2026, 10, 21) };
+  it.each([
+    ['fails for the present data', undefined, 'The restored data differs from that of pi2.'],
+    ['is reported for a snapshot, which may predate a restore', 9, 'comparison: different'],
+  ])('with another checksum than the member’s %s', async (_, revision, expected) => {
+    const answer: Answer = (script) => ({
+      stdout:
+        script === PROBE_TOOLS
+          ? 'version 3.5.16\nfolder /var/tmp\n'
+          : 'hash 9 [{"HashKV":{"header":{"revision":9},"hash":78}}]\n',
+    });
+    expect(await perform(tryRestore, { version: '3.5.16', snapshot: revision && snapshot }, () => answer)).toContain(
+      expected,
+    );
+  });
+
+  const snapshot = {
+    path: '/srv/lab-pi2-20261121T000000Z-r9-0123456789ab.db',
+    bytes: 4096,
+    at: Date.UTC(2026, 10, 21),
+  };
   const readInput = async ({ input }: ExecOptions) => (typeof input === 'function' ? buffer(input()) : undefined);
 
   it.each([
@@ -125,7 +144,10 @@ describe('the restore', () => {
       (etcd: MemoryEtcd): Answer =>
       async (script, options) => {
         if (script === PROBE_TOOLS) return { stdout: 'version 3.5.16\nfolder /var/tmp\n' };
-        expect(await readInput(options)).toEqual(snapshot ? undefined : etcd.formatSnapshot());
+        const input = (await readInput(options)) ?? Buffer.alloc(0);
+        expect(input.subarray(input.indexOf('KEY-----\n\n') + 10)).toEqual(
+          snapshot ? Buffer.alloc(0) : etcd.formatSnapshot(),
+        );
         return { code, stdout: 'hash 0 [{"HashKV":{"header":{"revision":9},"hash":77}}]\n' };
       };
     expect(await perform(tryRestore, { version: '3.5.16', snapshot }, answer)).toMatchSnapshot();

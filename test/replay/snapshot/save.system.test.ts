@@ -6,7 +6,9 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { sha256 } from '../../../src/base/sha256.ts';
+import { listUserSteps } from '../../../src/etcd/users.ts';
 import { EndpointClient } from '../../../src/health/endpoint.ts';
+import { changeUsers, readUsers } from '../../../src/health/users.ts';
 import { waitForQuorum } from '../../../src/health/wait.ts';
 import { createLocalTransport } from '../../../src/hosts/local.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
@@ -155,6 +157,17 @@ describe.each(versions.filter((version) => binaries.get(version) !== ''))('snaps
       ]);
     }, 60_000);
   });
+
+  it('is compared with users enabled, too', async () => {
+    const client = new EndpointClient(cluster.member('m1').clientUrl, cluster.credentials);
+    for (const step of listUserSteps([{ name: 'root' }], await readUsers(client), { isOn: false, removes: false }))
+      await changeUsers(client, step);
+    expect(await client.usesAuth()).toBe(true);
+    client.close();
+    const saved = await save();
+    await rm(saved.file);
+    expect(saved.check).toEqual({ place: 'this machine', result: 'equal' });
+  }, 60_000);
 
   it('is refused if it is cut off or damaged', async () => {
     const [name = ''] = await readdir(folder);
