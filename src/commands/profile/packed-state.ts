@@ -6,6 +6,7 @@ import { t } from '../../base/language.ts';
 import { inspectCertificate } from '../../pki/certificate.ts';
 import type { Rotation, UnfinishedOperation } from '../../plan/controller-state.ts';
 import { getSigningCa, withSigningCa } from '../../plan/rotation.ts';
+import { NOTIFY_SECRET_FILE } from '../../state/notify-secret.ts';
 import type { OpenedCluster } from './pack.ts';
 import { formatHost, listAuthority } from './reach.ts';
 
@@ -31,6 +32,10 @@ export function describeState({ profile, files }: OpenedCluster): { lines: strin
     ...new Set(certificates),
     ...(Object.keys(files).some((path) => path.startsWith('copies/'))
       ? [t`The file includes the password and login for snapshot copies. Whoever made it can read future copies, too.`]
+      : []),
+    // For a webhook this is the address, which the profile does not have.
+    ...(NOTIFY_SECRET_FILE in files
+      ? [t`The file includes the login or webhook address for alerts. Whoever made it may receive them.`]
       : []),
   ];
   return { lines: lines.map(cleanLine), isOther };

@@ -1,6 +1,6 @@
 /** A whole cluster goes to another computer in one file. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { CommandIo } from '../../../src/frontends/io.ts';
@@ -27,6 +27,8 @@ const WITH = ['--passphrase-file', 'secret'];
 
 it('export --with-state and import move a cluster to another computer', async () => {
   const mine = newHome('correct horse', true);
+  mkdirSync(join(mine.path, state, 'copies'));
+  writeFileSync(join(mine.path, state, 'copies/password'), 'knownToTheSender');
   const exported = await mine.run(['profile', 'export', 'homelab', 'all', '--with-state', ...WITH]);
   expect(exported, exported.stderr).toMatchObject({ code: 0 });
   const file = join(mine.path, 'all');
@@ -44,6 +46,7 @@ it('export --with-state and import move a cluster to another computer', async ()
   const imported = await other.run(['profile', 'import', 'all', '--yes', ...WITH]);
   expect(imported, imported.stderr).toMatchObject({ code: 0 });
   expect(imported.stderr).toContain('would reach:');
+  expect(imported.stderr).toContain('Whoever made it can read future copies');
   expect(readFileSync(join(other.path, state, 'ca-key.pem'), 'utf8')).toBe(key);
   expect(statSync(join(other.path, state, 'ca-key.pem')).mode & 0o777).toBe(0o600);
   expect((await other.run(['profile', 'validate', 'homelab'])).code).toBe(0);
