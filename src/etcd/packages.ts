@@ -21,6 +21,7 @@ interface EtcdPackages {
 export const PACKAGE_FOLDER = '/usr';
 
 type Manager = HostFacts['package']['manager'];
+export type PackageManager = Exclude<Manager, 'none'>;
 
 const PACKAGES: Readonly<Partial<Record<Manager, EtcdPackages>>> = {
   apt: {

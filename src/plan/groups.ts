@@ -13,7 +13,7 @@ export function groupAlikeActions(actions: readonly Action[]): Action[][] {
   for (const action of actions) {
     // In later rounds each member completes all its steps before the next one begins. Timers are set up on all hosts at once.
     const key =
-      (action.round ?? 1) > 1 && !['host-snapshots', 'host-notify'].includes(action.kind)
+      (action.round ?? 1) > 1 && !['install-tools', 'host-snapshots', 'host-notify'].includes(action.kind)
         ? action.id
         : `${action.kind} ${action.title}`;
     const same = groups.get(key) ?? [];

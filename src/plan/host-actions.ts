@@ -11,6 +11,7 @@ import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnTo
 import { type HostFiles, planHostFiles } from './files.ts';
 import { canStop, getAsidePath, getServiceName, listConflictingFolders, mustStopFormer } from './foreign.ts';
 import { planHostNotices } from './host-notify.ts';
+import { withTools } from './host-packages.ts';
 import { planHostRenewal } from './host-renewal.ts';
 import { planHostSnapshots } from './host-snapshots.ts';
 import type { OperationPlan } from './operation.ts';
@@ -26,7 +27,9 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
     return [
       ...buildFilesAction(view, files),
       ...(isRunning(view) ? planStart(cluster, view, files) : []),
-      ...(renews === undefined ? [...planHostSnapshots(cluster, view), ...planHostNotices(cluster, view)] : []),
+      ...(renews === undefined
+        ? withTools(cluster, view, [...planHostSnapshots(cluster, view), ...planHostNotices(cluster, view)])
+        : []),
     ];
   const own = prepare?.(cluster, view) ?? { actions: [], restart: [] };
   const preparation = [
@@ -50,9 +53,11 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
     ...preparation,
     ...planMeasurement(cluster, view),
     ...planStart(cluster, view, started),
-    ...planHostRenewal(cluster, view),
-    ...planHostSnapshots(cluster, view),
-    ...planHostNotices(cluster, view),
+    ...withTools(cluster, view, [
+      ...planHostRenewal(cluster, view),
+      ...planHostSnapshots(cluster, view),
+      ...planHostNotices(cluster, view),
+    ]),
   ];
 }
 

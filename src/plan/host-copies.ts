@@ -13,7 +13,6 @@ import type { ClusterView, HostView } from './view.ts';
 /** Saves, and copies the newest snapshot. */
 export const COPY_FILE = posix.join(SNAPSHOTS.folder, 'copy.sh');
 export const COPY_SECRET_FILES = COPY_SECRETS.map((name) => posix.join(COPIES.folder, name));
-export const COPY_PROGRAMS = { restic: '/usr/bin/restic', ssh: '/usr/bin/ssh' } as const;
 
 export const listCopyFiles = ({ snapshots }: Pick<Profile, 'snapshots'>): string[] =>
   snapshots?.copies ? [COPY_FILE, COPIES.result] : [];

@@ -19,8 +19,6 @@ import type { ClusterView, HostView } from './view.ts';
 export const WATCH_FILE = posix.join(NOTIFY.folder, 'watch.sh');
 /** The service's password, token or address; empty if it needs none. */
 export const SECRET_FILE = posix.join(NOTIFY.folder, 'secret');
-/** Its programs, which are also the names of their packages. */
-export const WATCH_PROGRAMS = ['curl', 'openssl'] as const;
 
 /** One path is enough to notice a timer that the profile no longer asks for. */
 export const listNotifyFiles = ({ notify }: Profile): string[] =>

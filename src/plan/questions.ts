@@ -27,8 +27,9 @@ import { listTrustFiles } from './adopted.ts';
 import { getArchiveSource } from './archive.ts';
 import { listBootServices } from './boot.ts';
 import type { ControllerState } from './controller-state.ts';
-import { COPY_PROGRAMS, COPY_SECRET_FILES, listCopyFiles } from './host-copies.ts';
-import { listNotifyFiles, SECRET_FILE, WATCH_PROGRAMS } from './host-notify.ts';
+import { COPY_SECRET_FILES, listCopyFiles } from './host-copies.ts';
+import { listNotifyFiles, SECRET_FILE } from './host-notify.ts';
+import { listToolPaths } from './host-packages.ts';
 import { LOGIN_FILE, listRenewalFiles } from './host-renewal.ts';
 import { listSnapshotFiles } from './host-snapshots.ts';
 import { getVersionLink, listReplacedFolders } from './replaced-keys.ts';
@@ -98,8 +99,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[]): FactQuesti
         : []),
     ],
     paths: [
-      ...(profile.notify && onHost ? WATCH_PROGRAMS.map((name) => `/usr/bin/${name}`) : []),
-      ...(profile.snapshots?.copies && onHost ? Object.values(COPY_PROGRAMS) : []),
+      ...(onHost ? listToolPaths(profile) : []),
       ...(fromArchive ? [CURRENT, ...PROGRAMS.map(getProgramLink)] : []),
       ...(onHost ? each((layout) => [getVersionLink(layout)]) : []),
     ],

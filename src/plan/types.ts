@@ -1,6 +1,7 @@
 /** The plan of a run: its ordered actions. Pure data without secrets. */
 
 import type { FolderSpec, Ownership } from '../etcd/layout.ts';
+import type { PackageManager } from '../etcd/packages.ts';
 import type { Anchor, LeafSpec } from '../pki/types.ts';
 import type { ReleasedArch } from '../profile/releases.ts';
 import type { Resolved, RevokedCertificate, Rotation } from './controller-state.ts';
@@ -75,6 +76,8 @@ export type Action = ActionBase &
         /** They are installed, and damaged. */
         reinstalls?: true;
       }
+    /** Installs the programs that the host's timers need. */
+    | { kind: 'install-tools'; packages: string[]; manager: PackageManager }
     /** Sends the release archive, checks it on the host and unpacks it beside the active version. `top`: the folder in it. */
     | { kind: 'send-archive'; arch: ReleasedArch; version: string; sha256: string; top: string; programs: string[] }
     /** Activates that version by one rename. `replace`: foreign programs to back up and replace. */
@@ -115,8 +118,8 @@ export type Action = ActionBase &
     | { kind: 'drill-restore'; snapshot?: { path: string; bytes: number; at: number }; version: string }
     /** Stops the member under a client that writes. */
     | { kind: 'drill-pause'; seconds: number }
-    /** Runs its commands as shown, until one fails. */
-    | { kind: 'mend' }
+    /** Runs its commands as shown, until one fails. With `removes`, the package installer removes these packages instead. */
+    | { kind: 'mend'; removes?: { packages: string[]; manager: PackageManager } }
     /** Measures fsync in the data directory's file system; only for new clusters. */
     | {
         kind: 'measure-disk';

@@ -11,13 +11,12 @@ import { listMembers } from '../etcd/members.ts';
 import { renderHeader } from '../etcd/render.ts';
 import { WATCH_SCRIPT } from '../hosts/scripts/watch.ts';
 import type { AlertKind } from '../hosts/scripts/watch-judge.ts';
-import { WATCH_FILE, WATCH_PROGRAMS } from '../plan/host-notify.ts';
+import { WATCH_FILE } from '../plan/host-notify.ts';
 import { renderStarter } from '../plan/host-timers.ts';
 import type { HostTimerFiles } from '../plan/types.ts';
 import type { NotifySettings } from '../profile/notify-schema.ts';
 import { describeWay } from '../profile/notify-services.ts';
 import type { Profile } from '../profile/schema.ts';
-import { renderInstall } from './install-packages.ts';
 
 type Facts = Pick<HostFacts, 'host' | 'init' | 'package' | 'files'>;
 
@@ -93,7 +92,7 @@ function renderFiles(
   profile: Profile,
   notify: NotifySettings,
   texts: Record<string, string>,
-  { host, init, package: { manager }, files: present }: Facts,
+  { host, init, package: { manager } }: Facts,
 ): HostTimerFiles {
   const layout = getLayout(profile, { name: host, init });
   const folders = listDataFolders(layout);
@@ -130,7 +129,6 @@ function renderFiles(
       more: [`RuntimeDirectory=${NOTIFY.unit}`, 'RuntimeDirectoryPreserve=yes', 'LogLevelMax=notice'],
     },
   });
-  const missing = WATCH_PROGRAMS.filter((name) => present[`/usr/bin/${name}`] === undefined);
   return {
     files: [
       {
@@ -141,6 +139,6 @@ function renderFiles(
       { path: WATCH_FILE, text: WATCH_SCRIPT, mode: 0o700 },
       ...starter.files,
     ],
-    start: [...renderInstall(manager, missing), ...starter.start],
+    start: starter.start,
   };
 }

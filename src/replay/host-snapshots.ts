@@ -9,14 +9,13 @@ import { listMembers } from '../etcd/members.ts';
 import { renderHeader } from '../etcd/render.ts';
 import { COPY_SCRIPT } from '../hosts/scripts/copies.ts';
 import { SNAPSHOT_SCRIPT } from '../hosts/scripts/snapshot-timer.ts';
-import { COPY_FILE, COPY_PROGRAMS, knowsCopySecrets } from '../plan/host-copies.ts';
+import { COPY_FILE, knowsCopySecrets } from '../plan/host-copies.ts';
 import { SAVE_SCRIPT } from '../plan/host-snapshots.ts';
 import { renderStarter } from '../plan/host-timers.ts';
 import type { HostTimerFiles } from '../plan/types.ts';
 import { type CopySettings, describeSshLogin, getRepository, parseCopyPlace } from '../profile/copies-schema.ts';
 import type { Profile } from '../profile/schema.ts';
 import { getSnapshotFolder, getSnapshotInterval, type SnapshotSettings } from '../profile/snapshots-schema.ts';
-import { renderInstall } from './install-packages.ts';
 
 type Facts = Pick<HostFacts, 'host' | 'init' | 'package' | 'files'>;
 
@@ -98,11 +97,7 @@ function renderFiles(
       ...(copies ? [{ path: COPY_FILE, text: COPY_SCRIPT, mode: 0o700 }] : []),
       ...starter.files,
     ],
-    start: [
-      ...(copies ? [] : forgetLogin(present)),
-      ...(copies ? renderInstall(manager, listMissingPackages(copies, manager, present)) : []),
-      ...starter.start,
-    ],
+    start: [...(copies ? [] : forgetLogin(present)), ...starter.start],
   };
 }
 
@@ -123,19 +118,3 @@ export function describeCopies(cluster: string, { to, keep }: CopySettings): Rec
     copy_keep: keep,
   };
 }
-
-const SSH_PACKAGES: Partial<Record<HostFacts['package']['manager'], string>> = {
-  apk: 'openssh-client-default',
-  dnf: 'openssh-clients',
-};
-
-const listMissingPackages = (
-  { to }: CopySettings,
-  manager: HostFacts['package']['manager'],
-  present: HostFacts['files'],
-): string[] => [
-  ...(present[COPY_PROGRAMS.restic] === undefined ? ['restic'] : []),
-  ...(parseCopyPlace(to)?.kind === 'ssh' && present[COPY_PROGRAMS.ssh] === undefined
-    ? [SSH_PACKAGES[manager] ?? 'openssh-client']
-    : []),
-];

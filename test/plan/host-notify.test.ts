@@ -45,16 +45,12 @@ async function worldWith(result: string, settings: Record<string, unknown> = not
 const WELL = `ok ${NOW / 1000} It watches the cluster.\n`;
 
 describe('the messages by hosts', () => {
-  it('begin on every member after all else, with what is missing there', async () => {
+  it('begin on every member after all else', async () => {
     const world = prepared(notify);
     const [first, ...others] = await listActions(world);
     expect(others).toHaveLength(2);
     expect(first).toMatchObject({ id: 'host-notify:pi1', round: 4 });
-    expect(first?.start).toEqual([
-      'apt-get -q update && apt-get -q -y install curl openssl',
-      'systemctl daemon-reload',
-      'systemctl enable --now etcd-wizard-notify.timer',
-    ]);
+    expect(first?.start).toEqual(['systemctl daemon-reload', 'systemctl enable --now etcd-wizard-notify.timer']);
     const settings = first?.files.find(({ path }) => path === NOTIFY.settings);
     expect(settings).toMatchObject({ mode: 0o600 });
     expect(settings?.text).toContain(`
@@ -166,7 +162,7 @@ members='pi1=https://10.0.11.1:2379 pi2=https://10.0.21.1:2379 pi3=https://10.0.
     Object.assign(factsOf(world, 'pi1'), { package: { ...factsOf(world, 'pi1').package, manager: 'apk' } });
     for (const facts of world.input.facts) facts.init = 'openrc';
     const [alpine, other] = await listActions(world);
-    expect(alpine?.start).toEqual(['apk add curl openssl']);
+    expect(alpine?.start).toEqual([]);
     expect(alpine?.files.at(-1)).toMatchObject({ path: '/etc/periodic/15min/etcd-wizard-notify', mode: 0o755 });
     expect(other?.files.at(-1)).toMatchObject({ path: '/etc/cron.d/etcd-wizard-notify', mode: 0o644 });
     expect(other?.files.at(-1)?.text).toMatch(/^\*\/2 \* \* \* \* root \/etc\/etcd-wizard\/notify\/watch\.sh /m);

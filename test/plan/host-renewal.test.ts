@@ -12,7 +12,8 @@ const wanted = { files: [{ path: SETTINGS, text: 'host=vault.home\n', mode: 0o60
 function worldWith(files: Record<string, string>, isAsked = true): World {
   const world = healthyWorld();
   if (isAsked) world.input.hostRenewals = { pi1: wanted };
-  for (const [path, text] of Object.entries(files)) factsOf(world, 'pi1').files[path] = rootFile(path, text);
+  for (const [path, text] of Object.entries({ '/usr/bin/openssl': '', ...files }))
+    factsOf(world, 'pi1').files[path] = rootFile(path, text);
   return world;
 }
 const actionsOf = (world: World) => planCluster(world.input).actions.map(({ id }) => id);

@@ -195,7 +195,6 @@ key=/etc/etcd/ssl/client-key.pem
       world.input.copySecrets = copySecrets;
       const [first] = listActions(world);
       expect(first?.title).toContain(`and copy it to ${to}`);
-      expect(first?.start[0]).toContain('install restic openssh-client');
       expect(readSnapshotSettings(readSettings(first))).toMatchObject({ copies: { to, keep: 30 } });
       expect(plan(worldOf({}))).toMatchObject({ actions: [], findings: [] });
     });

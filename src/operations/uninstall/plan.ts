@@ -105,12 +105,14 @@ function planHost({ input: { stamp } }: ClusterView, view: HostView): Action[] {
 }
 
 function planPackageRemoval({ name, facts }: HostView): Action[] {
-  const { packages = [], remove = '' } = getEtcdPackages(facts.package.manager, facts.package.optional) ?? {};
+  const { manager, optional } = facts.package;
+  const { packages = [], remove = '' } = getEtcdPackages(manager, optional) ?? {};
   return planAction('mend', name, {
     id: `remove-package:${name}`,
     title: t`remove the ${pluralize(packages.length, t`package`, t`packages`)} ${formatList(packages)}`,
     why: t`etcd-wizard installed them.`,
     commands: [`${remove} ${quoteAll(packages)}`],
+    ...(manager !== 'none' && { removes: { packages, manager } }),
   });
 }
 

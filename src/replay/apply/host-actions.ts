@@ -8,6 +8,7 @@ import { ENTER } from '../../hosts/scripts/enter.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
+import { removePackages } from './package.ts';
 import { runScript } from './run-on.ts';
 
 /**
@@ -91,12 +92,11 @@ export const ensureUser = (context: ApplyContext, { host }: ActionOf<'ensure-use
   runScript(context, host, ENSURE_USER, { step: 'user', what: t`the user etcd could not be made` });
 
 /** Runs the commands as the plan showed them. They are already quoted. */
-export const runFix = (context: ApplyContext, { host, title, commands }: ActionOf<'mend'>) =>
-  runScript(context, host, ['set -e', ...commands].join('\n'), {
-    step: 'mend',
-    what: t`this could not be done: ${title}`,
-    next: commands,
-  });
+export function runFix(context: ApplyContext, { host, title, commands, removes }: ActionOf<'mend'>): Promise<void> {
+  const what = t`this could not be done: ${title}`;
+  if (removes) return removePackages(context, { host, commands, ...removes }, what);
+  return runScript(context, host, ['set -e', ...commands].join('\n'), { step: 'mend', what, next: commands });
+}
 
 /** Measurements by run: fsync by member, milliseconds. */
 const MEASURED = new WeakMap<ApplyContext, Map<string, number>>();

@@ -1,6 +1,8 @@
-/** Installation of the distribution's package. */
+/** The one installer for all packages on hosts: it waits for the package manager's locks and survives a lost connection. */
+
+import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { getEtcdPackages } from '../../etcd/packages.ts';
+import { getEtcdPackages, type PackageManager } from '../../etcd/packages.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
@@ -49,21 +51,49 @@ trap release EXIT
 `;
 
 /**
- * apt waits for its lock and asks nothing. If the lists lack the package, they are fetched first. Where the user etcd was there before,
- * Debian's package leaves the data's folder to root.
+ * apt asks nothing, and waits up to five minutes in all for its locks. By itself it waits only for dpkg's, not for those of its lists
+ * and downloads, which cloud-init and the daily update hold soon after a boot. So `patiently` repeats a command that found a lock taken;
+ * its relay reports that as "locked" beside the exit status.
  */
 const APT = `${ALONE}
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l APT_LISTCHANGES_FRONTEND=none
 exec 9</usr/bin/apt-get
 flock 9
-${HOLD}
-install() { relayed apt-get -q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold --no-install-recommends install $again -- "$@" && own; }
+waits=100
+relay_locks() {
+  trap '' PIPE
+  while IFS= read -r line; do
+    case $line in
+      'E: Could not get lock'* | 'dpkg: error: '*' lock'*'another process'*) printf locked >&4; line="Waiting for cache lock: \${line#E: }" ;;
+      'N: Be aware that removing the lock'* | 'E: Unable to lock'* | 'E: Unable to acquire the dpkg'*) continue ;;
+    esac
+    printf '%s\\n' "$line" 2>/dev/null
+  done
+}
+patiently() {
+  while :; do
+    result=$({ { "$@" </dev/null 2>&1 3>&- 4>&-; printf '(%s)' $? >&4; } | relay_locks >&3; } 4>&1)
+    case $result in *'(0)'*) return 0 ;; *locked*) ;; *) return 1 ;; esac
+    [ $((waits -= 1)) -gt 0 ] || { listened 'Gave up waiting for the lock.'; exit 1; }
+    sleep 3
+    listened '@waiting' || exit 1
+  done
+}
+apt() { patiently apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"; }
+`;
+
+/**
+ * If the lists lack a package, they are fetched first; one broken source does not keep the others from being used. Where the user etcd
+ * was there before, Debian's package leaves the data's folder to root.
+ */
+const installByApt = (isEtcd: boolean): string => `${APT}${isEtcd ? HOLD : ''}
+install() { apt --no-install-recommends install $again -- "$@"${isEtcd ? ' && own' : ''}; }
 own() { [ "$(stat -c %U /var/lib/etcd 2>/dev/null)" != root ] || chown -h etcd:etcd /var/lib/etcd; }
 install "$@" && exit 0
 listened 'Once more, with what an earlier installation left finished and with fresh lists.' || exit 1
-# An interrupted earlier installation leaves packages half configured.
-relayed dpkg --configure -a --force-confdef --force-confold
-relayed apt-get -q -o DPkg::Lock::Timeout=300 update
+# An interrupted earlier installation leaves packages half configured. A service that dpkg starts must not inherit our lock.
+patiently dpkg --configure -a --force-confdef --force-confold 9<&-
+patiently apt-get -q update
 install "$@"`;
 
 /** apk starts no services. An old or missing index is fetched. Without --upgrade an installed package stays as it is. */
@@ -76,16 +106,18 @@ listened 'Once more, with a fresh index.' || exit 1
 relayed apk update
 add "$@"`;
 
+const DNF = `${ALONE}
+dnf=$(command -v dnf || command -v dnf5 || command -v yum)
+exec 9<"$dnf"
+flock 9
+`;
+
 /**
  * dnf 4 waits for other transactions, dnf 5 fails at once. Both fetch old or missing metadata by themselves, but a mirror updated since
  * then needs a refresh. -y also accepts the signature keys that the host's repositories name. An installed package is left alone by
  * "install".
  */
-const DNF = `${ALONE}
-dnf=$(command -v dnf || command -v dnf5 || command -v yum)
-exec 9<"$dnf"
-flock 9
-${HOLD}
+const installByDnf = (isEtcd: boolean): string => `${DNF}${isEtcd ? HOLD : ''}
 install() { relayed "$dnf" -y --setopt=install_weak_deps=False "$@"; }
 verb=install
 ! rpm -q "$@" >/dev/null 2>&1 || verb=upgrade
@@ -97,7 +129,13 @@ while [ -e "$lock" ] && [ $tries -lt 150 ]; do tries=$((tries + 1)); sleep 2; do
 listened 'Once more, with fresh metadata.' || exit 1
 install --refresh $verb "$@"`;
 
-const SCRIPTS = { apt: APT, apk: APK, dnf: DNF };
+const INSTALL = { apt: installByApt, apk: () => APK, dnf: installByDnf };
+
+const REMOVE = {
+  apt: `${APT}apt remove -- "$@"`,
+  apk: `${ALONE}relayed apk del --wait 300 "$@"`,
+  dnf: `${DNF}relayed "$dnf" -y remove "$@"`,
+};
 
 /**
  * Reasons for a failure by the output of apt, apk, dnf 4 or dnf 5, causes before their consequences. `%` is the manager, `$1` the first
@@ -106,7 +144,7 @@ const SCRIPTS = { apt: APT, apk: APK, dnf: DNF };
 const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   // Only dnf's second attempt counts: another transaction may have blocked the first.
   [
-    /Could not get lock|Unable to (?:acquire the dpkg|lock database)|Another transaction is in progress(?!.*Once more, with)/s,
+    /Gave up waiting for the lock|Unable to lock database|Another transaction is in progress(?!.*Once more, with)/s,
     t`Another program there held %’s lock for five minutes.`,
   ],
   [/No space left|have enough free space|more space needed on the|needs \d+\w* more space/i, t`Its disk is full.`],
@@ -128,6 +166,10 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
     /Failed to fetch|Curl error|Failed to download metadata|Error downloading packages|All mirrors were (?:already )?tried/i,
     t`% there could not fetch from its repositories: they or the network are not in order.`,
   ],
+];
+
+/** Only for etcd's own packages. */
+const NO_ETCD: typeof REASONS = [
   [
     /Unable to locate package|has no installation candidate/,
     t`None of %’s sources there has the package (in Ubuntu it is in universe).`,
@@ -139,8 +181,15 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   ],
 ];
 
+const NO_TOOL: typeof REASONS = [
+  [
+    /Unable to locate package|has no installation candidate|no such package|Unable to find a match|No match for argument/,
+    t`A package is missing from %’s repositories there.`,
+  ],
+];
+
 const WAITING =
-  /Waiting for (?:cache lock.*held by process (?<holder>\d+) \((?<name>[^)]*)\)|process with pid (?<pid>\d+)|another transaction|a lock on the system|repository lock)/;
+  /Waiting for (?:cache lock.*held by process (?<holder>\d+) \((?<name>[^)]*)\)|cache lock|process with pid (?<pid>\d+)|another transaction|a lock on the system|repository lock)/;
 
 /** The program that blocks the package manager, from a line of its output. */
 function findBlocker(line: string): string | undefined {
@@ -150,26 +199,54 @@ function findBlocker(line: string): string | undefined {
   return WAITING.test(line) ? t`another program` : undefined;
 }
 
-export async function installPackage(
+interface Job {
+  host: string;
+  manager: PackageManager;
+  packages: readonly string[];
+  /** As the plan shows them. */
+  commands: readonly string[];
+}
+
+export function installPackage(context: ApplyContext, action: ActionOf<'install-package'>): Promise<void> {
+  const { manager = 'apt', packages, reinstalls } = action;
+  const job: Job = { ...action, manager, packages: [...(reinstalls ? ['--reinstall'] : []), ...packages] };
+  const what = t`etcd could not be installed`;
+  return runManager(context, job, { script: INSTALL[manager](true), what, reasons: NO_ETCD });
+}
+
+export function installTools(context: ApplyContext, action: ActionOf<'install-tools'>): Promise<void> {
+  const what = t`${formatList(action.packages)} could not be installed`;
+  return runManager(context, action, { script: INSTALL[action.manager](false), what, reasons: NO_TOOL });
+}
+
+export const removePackages = (context: ApplyContext, job: Job, what: string): Promise<void> =>
+  runManager(context, job, { script: REMOVE[job.manager], what, step: 'mend' });
+
+async function runManager(
   context: ApplyContext,
-  { host, packages, reinstalls, commands, ...action }: ActionOf<'install-package'>,
+  { host, manager, packages, commands }: Job,
+  {
+    script,
+    what,
+    step = 'install',
+    reasons = [],
+  }: { script: string; what: string; step?: string; reasons?: typeof REASONS },
 ): Promise<void> {
-  const manager = action.manager ?? 'apt';
   const { refresh = '' } = getEtcdPackages(manager) ?? {};
-  await runScript(context, host, SCRIPTS[manager], {
-    args: [...(reinstalls ? ['--reinstall'] : []), ...packages],
+  await runScript(context, host, script, {
+    args: packages,
     timeoutMs: 15 * 60_000,
-    step: 'install',
+    step,
     code: 'install',
-    what: t`etcd could not be installed`,
+    what,
     explain: (output) => {
-      const [pattern, reason] = REASONS.find(([each]) => each.test(output)) ?? [];
+      const [pattern, reason] = [...REASONS, ...reasons].find(([each]) => each.test(output)) ?? [];
       return reason?.replace('%', manager).replace('$1', () => pattern?.exec(output)?.[1] ?? '');
     },
     isProgress: (line) => {
       const blocker = findBlocker(line);
       if (blocker !== undefined) context.emit({ type: 'waiting', host, reason: t`${manager} is in use by ${blocker}` });
-      return false;
+      return line === '@waiting';
     },
     next: [t`Try it on the host:`, ...toRootCommands(getTransport(context, host), [refresh, ...commands.slice(-1)])],
   });

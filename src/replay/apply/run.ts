@@ -12,7 +12,7 @@ import { needsCa, putFiles } from './files.ts';
 import { ensureUser, measureDisk, moveAside, runFix, stopForeign } from './host-actions.ts';
 import { setUpHostNotices, setUpHostRenewal, setUpHostSnapshots } from './host-timers.ts';
 import { updateMember } from './members.ts';
-import { installPackage } from './package.ts';
+import { installPackage, installTools } from './package.ts';
 import { importClient, makeRequests } from './requests.ts';
 import {
   assertMemberServes,
@@ -118,6 +118,7 @@ const STEPS: Partial<Steps> = {
   request: makeRequests,
   'import-client': importClient,
   'install-package': installPackage,
+  'install-tools': installTools,
   'send-archive': sendArchive,
   'switch-etcd': switchPrograms,
   'stop-foreign': stopForeign,
