@@ -1,7 +1,7 @@
 /** Queues the prompts of a run and shows one at a time. Answers are passed on and never stored. */
 import { useSyncExternalStore } from 'react';
 import { registerSecret } from '../src/base/secrets/known.ts';
-import type { Interaction } from '../src/plan/interaction.ts';
+import type { Interaction, PlanChange } from '../src/plan/interaction.ts';
 import type { Plan } from '../src/plan/types.ts';
 
 type HostKey = Parameters<Interaction['acceptHostKey']>[0];
@@ -9,7 +9,7 @@ type Credentials = Parameters<Interaction['sendCredentials']>[0];
 type Secret = Parameters<Interaction['secret']>[0];
 
 export type Prompt =
-  | { kind: 'plan'; plan: Plan; changed: boolean; answer(accepted: boolean): void }
+  | { kind: 'plan'; plan: Plan; changed: PlanChange; answer(accepted: boolean): void }
   | { kind: 'name'; cluster: string; text: string; answer(typed: boolean): void }
   /** Of all hosts that wait for an answer now. */
   | { kind: 'host-key'; keys: HostKey[]; answer(accepted: boolean): void }

@@ -8,6 +8,7 @@ import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import type { PreflightFinding } from '../../src/plan/finding.ts';
 import { formatPlace, groupAlikeActions, selectFindings } from '../../src/plan/groups.ts';
+import type { PlanChange } from '../../src/plan/interaction.ts';
 import type { formatActionDiff } from '../../src/plan/render.ts';
 import type { Action, FileChange, Plan } from '../../src/plan/types.ts';
 import { fitsTallWindow } from '../frame.tsx';
@@ -205,7 +206,9 @@ function describePurpose({ removal, actions, state }: Plan): string {
 }
 
 /** Warns if the hosts have changed since the plan was first shown. */
-export const renderPlanState = (plan: Plan, changed: boolean): Part =>
-  changed
+export function renderPlanState(plan: Plan, changed: PlanChange): Part {
+  if (changed === 'continued') return dim(t`the first steps are done; review the rest`);
+  return changed
     ? warn(t`the hosts have changed: please review the new plan`)
     : dim(t`${describePurpose(plan)}; not carried out yet`);
+}

@@ -4,6 +4,9 @@ import type { ConnectQuestions } from '../hosts/transport.ts';
 import type { Emit } from './events.ts';
 import type { Plan } from './types.ts';
 
+/** true: the hosts changed since the plan was first shown. `continued`: it is the rest of a plan whose first steps are done. */
+export type PlanChange = boolean | 'continued';
+
 /** The Vault to which a profile sends credentials. */
 export interface CredentialsTarget {
   /** Origin: scheme, host and port. */
@@ -21,8 +24,8 @@ export interface Interaction extends ConnectQuestions {
   typeName(cluster: string, text: string): Promise<boolean>;
   /** A person reads the plans. Absent where flags agree to them. */
   readsPlans?: true;
-  /** Accepts the plan, which the event `plan` has shown. `changed`: the hosts changed since it was first shown. */
-  acceptPlan(plan: Plan, changed: boolean): Promise<boolean>;
+  /** Accepts the plan, which the event `plan` has shown. */
+  acceptPlan(plan: Plan, changed: PlanChange): Promise<boolean>;
 }
 
 /** What a run asks, reports to, and is stopped by. */

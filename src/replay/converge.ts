@@ -12,6 +12,7 @@ import { listAdoptedUrls, mayServePlain } from '../plan/adopted.ts';
 import { isSamePlan } from '../plan/compare-plans.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
 import type { PlanInput } from '../plan/input.ts';
+import type { PlanChange } from '../plan/interaction.ts';
 import type { Plan, Waiting } from '../plan/types.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
 import { addProgress, assertNoStop, createUnfinishedError } from './failures.ts';
@@ -117,10 +118,10 @@ async function convergeWith(
       const locked = { ...options, signal: held };
       // Another run may have changed the hosts before the lock was taken.
       let again = await acceptedWarnings.mark(await planNow(locks));
-      const confirmAgain = async () => {
+      const confirmAgain = async (changed: PlanChange = true) => {
         emit({ type: 'plan', plan: again });
         assertNoStop(again, options);
-        return await interaction.acceptPlan(again, true);
+        return await interaction.acceptPlan(again, changed);
       };
       if (!isSamePlan(plan, again) && !(await confirmAgain()))
         return { outcome: 'declined' as const, plan: again, summary: [t`Nothing was changed.`] };
@@ -160,7 +161,7 @@ async function convergeWith(
         if (again.unfinished) throw createUnfinishedError(again);
         // Setting a clock may have been the only action. A plan that a finding stops has none either.
         const isStopped = again.findings.some(({ severity }) => severity === 'stop');
-        if ((isStopped || again.actions.length > 0) && !(await confirmAgain()))
+        if ((isStopped || again.actions.length > 0) && !(await confirmAgain('continued')))
           return {
             outcome: 'declined' as const,
             plan: again,

@@ -34,7 +34,7 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
   return {
     readsPlans: true,
     acceptPlan(plan, changed) {
-      const question = changed ? t`The hosts have changed. Apply the new plan?` : t`Apply this plan?`;
+      const question = changed === true ? t`The hosts have changed. Apply the new plan?` : t`Apply this plan?`;
       return inTurn(() => confirmPlan(prompter, question, plan));
     },
     typeName: (cluster, text) =>
