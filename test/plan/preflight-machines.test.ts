@@ -117,7 +117,12 @@ it('a plan says what is wrong with addresses, names and ports', () =>
         on('pi2', { addresses: [address('::1')] }),
       ],
       'two hosts have one address': [fresh(hostsOf(3, {}, { address: '10.0.11.1', clientPort: 2479, peerPort: 2480 }))],
-      'a machine twice, and its clone': [newWorld, all({ machineId: 'a' }), on('pi2', { hostname: 'pi1' })],
+      'a machine twice, and its clone': [
+        newWorld,
+        all({ machineId: 'a' }),
+        on('pi2', { hostname: 'pi1' }),
+        ...['pi1', 'pi2'].map((host) => on(host, { addresses: [address('10.0.11.1'), address('10.0.21.1')] })),
+      ],
       'the port for peers is taken': [newWorld, listens(2380, '0.0.0.0', 'nginx', 77)],
       'an etcd that is not visible listens': [
         newWorld,

@@ -176,7 +176,20 @@ const OF_A_NEW_CLUSTER: Case[] = [
     { hosts: [{ name: 'pi1', address: 'fd00::11' }] },
   ],
   ['a cloned machine', 'warn duplicate-machine-id pi1,pi2', on('pi2', { machineId: readyFactsId() })],
-  ['one machine twice', 'stop same-machine pi1,pi2', on('pi2', { machineId: readyFactsId(), hostname: 'pi1' })],
+  [
+    'a copy of an SD card',
+    'warn duplicate-machine-id pi1,pi2',
+    on('pi2', { machineId: readyFactsId(), hostname: 'pi1' }),
+  ],
+  [
+    'one machine twice',
+    'stop same-machine pi1,pi2',
+    (world) => {
+      const [one, two] = [factsOf(world, 'pi1'), factsOf(world, 'pi2')];
+      one.addresses.push(...two.addresses);
+      Object.assign(two, { machineId: one.machineId, hostname: one.hostname, addresses: one.addresses });
+    },
+  ],
   ['names that resolve', '', undefined, inDns],
   ['a name unknown to one host', 'stop name-unresolved pi2', resolves('pi2', []), inDns],
   ['a name that resolves to another address', 'stop name-elsewhere pi2', resolves('pi2', ['10.0.99.9']), inDns],

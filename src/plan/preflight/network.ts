@@ -33,6 +33,8 @@ export const checkOwnAddress: Check = ({ hosts }) =>
     });
   });
 
+const formatAddresses = ({ facts }: HostView): string => facts.addresses.map(({ address }) => address).join(' ');
+
 /** Two hosts of the profile on one machine would overwrite each other's files. */
 export const checkDuplicates: Check = ({ hosts }) =>
   hosts.map((view, index) => {
@@ -47,7 +49,8 @@ export const checkDuplicates: Check = ({ hosts }) =>
       });
     const twin = earlier.find((each) => facts.machineId !== undefined && each.facts.machineId === facts.machineId);
     if (twin === undefined) return [];
-    if (twin.facts.hostname === facts.hostname)
+    // Copies of one SD card share their host name, too, but not their addresses.
+    if (twin.facts.hostname === facts.hostname && formatAddresses(twin) === formatAddresses(view))
       return stop('same-machine', [twin, view], {
         what: t`${twin.name} and ${name} are the same machine (${facts.hostname}).`,
         why: t`Both SSH connections ended on a host with the same name and machine id.`,
