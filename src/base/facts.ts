@@ -147,6 +147,12 @@ export interface HostFacts {
   addresses: { interface: string; address: string; dynamic: boolean }[];
   /** name → its addresses from the host's own resolver (hosts file and DNS); empty when unknown. */
   resolves: Record<string, string[]>;
+  /** cloud-init rewrites /etc/hosts at every boot (`manage_etc_hosts`), as on Raspberry Pi OS. Only if that file was asked for. */
+  cloudInit?: {
+    template: FileFact;
+    /** name → its addresses from DNS alone, for names that /etc/hosts has and the template lacks; empty when unknown. */
+    inDns: Record<string, string[]>;
+  };
   /** Destination → the source address that the host would dial it from; none where it has no route or no `ip`. */
   sources?: Record<string, string>;
   /** Destination → the route that forbids it: "unreachable 10.0.11.2". */

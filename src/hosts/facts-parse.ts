@@ -70,6 +70,7 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     },
     addresses: parseAddresses(records),
     resolves: groupAnswers(records, 'address', names),
+    cloudInit: readCloudInit(records, context.questions),
     ...(blocked.length > 0 && { blockedRoutes: Object.fromEntries(blocked) as Record<string, string> }),
     sources: routes && Object.fromEntries(sources.flatMap(([to, [from]]) => (from ? [[to, from]] : []))),
     reverse: reverse && groupAnswers(records, 'reverse', reverse),
@@ -96,6 +97,14 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     lastRelease: field('released'),
     replacedKeys: context.questions.replaced && listLines(records, 'replaced'),
   };
+}
+
+function readCloudInit(records: readonly FactRecord[], questions: FactQuestions): HostFacts['cloudInit'] {
+  const path = records.find(({ key }) => key === 'hoststemplate')?.fields[0] ?? '';
+  // The wizard writes to this path.
+  if (!/^\/etc\/cloud\/templates\/hosts\.[a-z]+\.tmpl$/.test(path)) return undefined;
+  const template = filesOf(records, { ...questions, files: [path], secrets: [], paths: [] })[path];
+  return template && { template, inDns: groupAnswers(records, 'indns', questions.names) };
 }
 
 /** Groups answers by question, each once and in their order. */

@@ -27,6 +27,7 @@ import { listTrustFiles } from './adopted.ts';
 import { getArchiveSource } from './archive.ts';
 import { listBootServices } from './boot.ts';
 import type { ControllerState } from './controller-state.ts';
+import { ETC_HOSTS } from './etc-hosts.ts';
 import { COPY_SECRET_FILES, listCopyFiles } from './host-copies.ts';
 import { listNotifyFiles, SECRET_FILE } from './host-notify.ts';
 import { listToolPaths } from './host-packages.ts';
@@ -71,6 +72,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[]): FactQuesti
   const onHost = layouts.some(({ kind }) => kind !== 'embedded');
   const isPod = layouts.some(({ kind }) => kind === 'static-pod');
   const fromArchive = onHost && !isPod && profile.etcd.install === 'archive';
+  const names = onHost ? unique(profile.hosts.flatMap(({ dnsNames }) => dnsNames)) : [];
   const pairs = each((layout) => Object.keys(layout.certificates));
   return {
     files: [
@@ -87,6 +89,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[]): FactQuesti
         ...layout.folders.map(({ path }) => path),
         layout.walDir && posix.dirname(layout.walDir),
       ]),
+      ...(names.length > 0 ? [ETC_HOSTS] : []),
       ...(fromArchive ? listChecksumFiles(profile) : []),
       ...(onHost ? [OLD_ADDRESSES_FILE, ...each((layout) => [getRestoredMark(layout)])] : []),
       ...(onHost
@@ -120,7 +123,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[]): FactQuesti
       posix.dirname(layout.confFile),
       ...(fromArchive ? [PROGRAM_FOLDER, LINK_FOLDER] : onHost && !isPod ? [PACKAGE_FOLDER] : []),
     ]),
-    names: onHost ? unique(profile.hosts.flatMap(({ dnsNames }) => dnsNames)) : [],
+    names,
     // For the source addresses that its peers will see.
     ...(onHost && { routes: unique(profile.hosts.map(({ address }) => address)) }),
     services: each((layout) => listBootServices(profile, layout)),

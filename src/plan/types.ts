@@ -118,8 +118,8 @@ export type Action = ActionBase &
     | { kind: 'drill-restore'; snapshot?: { path: string; bytes: number; at: number }; version: string }
     /** Stops the member under a client that writes. */
     | { kind: 'drill-pause'; seconds: number }
-    /** Runs its commands as shown, until one fails. With `removes`, the package installer removes these packages instead. */
-    | { kind: 'mend'; removes?: { packages: string[]; manager: PackageManager } }
+    /** Runs its commands as shown, until one fails. With `removes` or `writes` it does that instead, and the commands are equivalents. */
+    | { kind: 'mend'; removes?: { packages: string[]; manager: PackageManager }; writes?: TextFile[] }
     /** Measures fsync in the data directory's file system; only for new clusters. */
     | {
         kind: 'measure-disk';
@@ -167,6 +167,11 @@ export interface HostTimerFiles {
   files: { path: string; text: string; mode: number }[];
   /** Commands that start the timer. */
   start: string[];
+}
+
+export interface TextFile extends Ownership {
+  path: string;
+  text: string;
 }
 
 export interface FileChange extends Ownership {

@@ -1,7 +1,7 @@
 /** Records in each server's own words; what the servers make of them: dns-servers.test.ts. */
 import { describe, expect, it } from 'vitest';
 import { renderDns } from '../../src/handoff/dns.ts';
-import { findHostsConflicts, renderHostsBlock, replaceHostsBlock } from '../../src/handoff/hosts-file.ts';
+import { renderHostsBlock, replaceHostsBlock } from '../../src/handoff/hosts-file.ts';
 import type { HandoffInput } from '../../src/handoff/types.ts';
 import { formatReverseName } from '../../src/pki/ip.ts';
 import { profileWith } from './profile.ts';
@@ -139,16 +139,6 @@ describe('the block in /etc/hosts', () => {
     expect(replaceHostsBlock(text, 'homelab', block)).toBeUndefined();
     expect(replaceHostsBlock(text, 'homelab', '')).toBeUndefined();
   });
-
-  it('conflicts with other lines that give its names another address', () => {
-    const text = `127.0.1.1 ETCD.az1.home pi1 # old\n# 10.9.9.9 b.home\n10.0.21.1 b.home\n${block}10.9.9.9 b.home`;
-    const inCapitals = hosts.map((host) => ({ ...host, dnsNames: host.dnsNames.map((name) => name.toUpperCase()) }));
-    for (const named of [hosts, inCapitals])
-      expect(findHostsConflicts(text, 'homelab', named)).toEqual([
-        { line: 1, name: 'ETCD.az1.home', address: '127.0.1.1' },
-        { line: 9, name: 'b.home', address: '10.9.9.9' },
-      ]);
-  });
 });
 
 it('asks for records of the further names in the certificates, but not of addresses and wildcards', () => {
@@ -169,12 +159,5 @@ describe('a hosts file that was edited by hand', () => {
     ['has two ends', `${begin}\n${end}\n${end}\n`, undefined],
   ])('gets the block only at a clear place if it %s', (_, text, changed) => {
     expect(replaceHostsBlock(text, 'lab', 'NEW\n')).toBe(changed);
-  });
-
-  it('has conflicts only outside the block, also on indented lines', () => {
-    const lines = [`${begin} `, '10.9.9.1 b.home', '10.9.9.2 b.home', `${end} `, '  10.9.9.3 b.home'];
-    expect(findHostsConflicts(lines.join('\n'), 'lab', hosts)).toEqual([
-      { line: 5, name: 'b.home', address: '10.9.9.3' },
-    ]);
   });
 });

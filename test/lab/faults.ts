@@ -75,3 +75,16 @@ export async function hang(host: Host, process: string): Promise<() => Promise<v
     await host.sh('pkill -CONT -x "$1"', { args: [process] });
   };
 }
+
+/** Holds one of apt's locks as another apt or an unattended upgrade does. @returns a function that releases it early */
+export async function holdLock(host: Host, path: string, seconds = 600): Promise<() => Promise<unknown>> {
+  const hold = `use Fcntl; open F, ">>", shift; $l = pack("s s x4 q q i x4", F_WRLCK, 0, 0, 0, 0);
+    fcntl(F, F_SETLK, $l) or die; open R, ">", "/run/held"; print R $$; close R; sleep shift`;
+  await host.sh(
+    'rm -f /run/held; setsid -f perl -e "$@" >/dev/null 2>&1 </dev/null; until [ -s /run/held ]; do sleep 0.05; done',
+    {
+      args: [hold, path, String(seconds)],
+    },
+  );
+  return () => host.sh('kill "$(cat /run/held)"');
+}

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { release } from '../setup/release.ts';
 import { fullDisk, noInodes } from './disks.ts';
-import { fillDisk } from './faults.ts';
-import type { Host } from './host.ts';
+import { fillDisk, holdLock } from './faults.ts';
 import { aptRepository } from './image.ts';
 import { expectNamed, runUntil } from './interruption.ts';
 import { Lab } from './lab.ts';
@@ -20,15 +19,6 @@ const WATCHED = [
   '/var/lib/apt',
   '/run/systemd/system',
 ];
-
-/** Holds apt's lock as another apt or an unattended upgrade does, for some seconds. */
-async function holdAptLock(host: Host, seconds: number): Promise<void> {
-  const hold = `use Fcntl; open F, ">>", "/var/lib/dpkg/lock-frontend"; $l = pack("s s x4 q q i x4", F_WRLCK, 0, 0, 0, 0);
-    fcntl(F, F_SETLK, $l) or die; open R, ">", "/run/held"; close R; sleep shift`;
-  await host.sh('setsid -f perl -e "$1" "$2" >/dev/null 2>&1 </dev/null; until [ -e /run/held ]; do sleep 0.05; done', {
-    args: [hold, String(seconds)],
-  });
-}
 
 describe('replay of three hosts without etcd', () => {
   let lab: Lab;
@@ -104,7 +94,7 @@ describe('replay of three hosts without etcd', () => {
   });
 
   it('fetches package lists, waits for apt’s lock and finishes after a full disk was cleared', async () => {
-    await holdAptLock(lab.host(2), 7);
+    await holdLock(lab.host(2), '/var/lib/dpkg/lock-frontend', 7);
     const makeRoom = await noInodes(lab.host(1), '/etc/etcd');
 
     const full = await lab.run(['replay', profile, '--yes']);

@@ -31,8 +31,8 @@ export interface Installation {
   question: string;
   /** Members are locked as in a replay. */
   areMembers: boolean;
-  /** @param backup folder on the host for replaced files */
-  plan(transport: Transport, backup: string): Promise<Install>;
+  /** @param backup folder on the host for replaced files @param all the transports of all hosts */
+  plan(transport: Transport, backup: string, all: readonly Transport[]): Promise<Install>;
   /** @returns problems that remain after the installation */
   verify(transport: Transport): Promise<string[]>;
 }
@@ -55,7 +55,7 @@ export async function installOnHosts(
     });
     const backupFolder = `/var/backups/etcd-wizard/${profile.name}/${new Date().toISOString().replace(/[-:]|\.\d+/g, '')}`;
     const installs = await Promise.all(
-      transports.map(async (transport) => ({ transport, ...(await plan(transport, backupFolder)) })),
+      transports.map(async (transport) => ({ transport, ...(await plan(transport, backupFolder, transports)) })),
     );
     for (const alike of groupBy(installs, ({ changes }) => changes.join('\n')).values()) {
       const { changes = [] } = alike[0] ?? {};

@@ -141,7 +141,7 @@ export const NETWORK = inFamily('network', [
       ),
     ],
     leadsTo: ['server-san-missing', 'initial-cluster-mismatch', 'service-restarts'],
-    words: t`Make the name resolvable on that host, or use addresses. Safest are lines in /etc/hosts on every member: etcd should not depend on a DNS server that may itself need etcd.`,
+    words: t`Make the name resolvable on that host, or use addresses. With lines in /etc/hosts on every member, etcd does not depend on a DNS server that may itself need etcd. Where cloud-init rewrites that file at every boot, as on Raspberry Pi OS, add them to its template in /etc/cloud/templates, too; "handoff dns --install-hosts" does both.`,
     commands: ['getent hosts {name}', 'cat /etc/resolv.conf', 'etcd-wizard handoff dns PROFILE'],
     fixedBy: 'names',
   },

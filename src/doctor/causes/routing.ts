@@ -118,7 +118,7 @@ export const ROUTING = inFamily('network', [
       'member-down',
       'cluster-id-mismatch',
     ],
-    words: t`Correct the line in /etc/hosts of that host, or the DNS record. etcd uses it without a restart.`,
+    words: t`Correct the line in /etc/hosts of that host, or the DNS record. etcd uses it without a restart. Where cloud-init rewrites that file at every boot, correct its template in /etc/cloud/templates, too.`,
     commands: ['getent hosts {name}', 'grep -n {name} /etc/hosts', 'etcd-wizard handoff dns PROFILE'],
     fixedBy: 'names',
   },

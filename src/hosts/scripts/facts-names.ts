@@ -1,7 +1,48 @@
 /** Name lookups of the facts script by the host's own resolver. They use its `say`, `has`, `$within` and `$TAB`. */
 
+/**
+ * If /etc/hosts is asked for and cloud-init rewrites it at every boot, sets `hosts_template` and adds it to the files to report.
+ * Its link status.json shows that it ran at this boot. It records its merged settings from version 23.2 on; before that only the header
+ * of /etc/hosts shows them.
+ */
+export const HOSTS_TEMPLATE = `
+hosts_template=
+is_rewritten() {
+  case $asked_files$NL in *"$NL/etc/hosts$NL"*) ;; *) return 1 ;; esac
+  [ -h /run/cloud-init/status.json ] && [ ! -e /etc/cloud/cloud-init.disabled ] || return 1
+  set -- /run/cloud-init/combined-cloud-config.json
+  if [ -r "$1" ]; then grep -qiE '"manage_etc_hosts": *"?(true|template|yes|on|1)' "$1"
+  else grep -qi "manage_etc_hosts. as True" /etc/hosts; fi
+}
+if is_rewritten 2>/dev/null; then
+  IFS=" \\"'"
+  for family in $distribution; do
+    case $family in fedora | rhel | centos) family=redhat ;; esac
+    [ -f "/etc/cloud/templates/hosts.$family.tmpl" ] || continue
+    hosts_template=/etc/cloud/templates/hosts.$family.tmpl
+    asked_files=$asked_files$NL$hosts_template
+    say hoststemplate "$hosts_template"
+    break
+  done
+  IFS=$NL
+fi`;
+
+/**
+ * `resolve_in_dns NAME` prints the addresses that remain when cloud-init has dropped the name from /etc/hosts. A resolver on the host
+ * itself (systemd-resolved, dnsmasq) answers from that file, so it proves nothing.
+ */
+const IN_DNS = `
+resolve_in_dns() {
+  set -- "$1" "^[^#]*[[:space:]]$1([[:space:]]|\\$)"
+  grep -qiE "$2" /etc/hosts && ! grep -qiE "$2" "$hosts_template" || return 0
+  ! grep -qE '^nameserver[[:space:]]+(127[.]|::1)' /etc/resolv.conf || return 0
+  $within getent -s dns ahosts "$1" | while read -r address type rest; do
+    case $type in STREAM*) say indns "$1" "$address" ;; esac
+  done
+} 2>/dev/null`;
+
 /** `resolve NAME` prints addresses, `reverse ADDRESS` names. Without getent the hosts file comes first, then DNS. */
-export const NAME_LOOKUPS = `
+export const NAME_LOOKUPS = `${IN_DNS}
 resolve() {
   if has getent; then
     $within getent ahosts "$1" 2>/dev/null | while read -r address type rest; do

@@ -9,7 +9,7 @@
 
 import { DISCOVERY, PROCESSES, SERVICES, TEXTS } from './discovery.ts';
 import { ADDRESSES, MEMORY_CGROUP, SD_CARDS, SOURCES, TIME_SERVICE } from './facts-hardware.ts';
-import { NAME_LOOKUPS } from './facts-names.ts';
+import { HOSTS_TEMPLATE, NAME_LOOKUPS } from './facts-names.ts';
 import { PACKAGE_MANAGER, PACKAGE_OF_ETCD } from './facts-package.ts';
 import { LAST_RELEASE, LOCK_PATH } from './lock.ts';
 import { LOCATE } from './path.ts';
@@ -159,6 +159,7 @@ ${IS_READ_ONLY}
 fi
 
 # --- files
+${HOSTS_TEMPLATE}
 IFS=$NL links= count=0
 set --
 for path in $asked_files $asked_secrets $asked_paths; do
@@ -256,6 +257,8 @@ answers=$(
 ${PACKAGE_OF_ETCD}
   IFS=$NL
   for name in $asked_names; do IFS=' '; resolve "$name" & done
+  IFS=$NL
+  for name in \${hosts_template:+$asked_names}; do IFS=' '; resolve_in_dns "$name" & done
   IFS=$NL
   for address in $asked_reverse; do IFS=' '; reverse "$address" & done
   wait

@@ -10,11 +10,13 @@ import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import type { Remediation } from '../../doctor/fix/remediation.ts';
 import { toVariableName } from '../../etcd/setting.ts';
-import { normalizeIp } from '../../pki/ip.ts';
+import { listHostsLines } from '../../handoff/dns.ts';
+import { editHostsFiles } from '../../handoff/hosts-file.ts';
 import { planAction } from '../../plan/action.ts';
 import { note, type PreflightFinding } from '../../plan/finding.ts';
 import { getAsidePath, listDropIns } from '../../plan/foreign.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
+import { isLostAtBoot, leadsTo } from '../../plan/preflight/names.ts';
 import { getClockCommands } from '../../plan/preflight/time-service.ts';
 import { renderHostTexts } from '../../plan/texts.ts';
 import type { Action } from '../../plan/types.ts';
@@ -47,7 +49,13 @@ const planRepair = (remediation: Remediation): OperationPlan => ({
 });
 
 /** Preflight stops at them: certificates issued by a wrong clock are wrong, too, and members dial each other by name. */
-const OBSTACLES: ReadonlySet<string> = new Set(['clock-skew', 'name-unresolved', 'name-elsewhere', 'name-loopback']);
+const OBSTACLES: ReadonlySet<string> = new Set([
+  'clock-skew',
+  'name-unresolved',
+  'name-elsewhere',
+  'name-loopback',
+  'name-lost-at-boot',
+]);
 
 function planObstaclesFirst(cluster: ClusterView, remediation: Remediation, findings: readonly PreflightFinding[]) {
   const others = findings.filter(({ id }) => !OBSTACLES.has(id));
@@ -124,41 +132,29 @@ function planFolderFixes(remediation: Remediation, { name, layout }: HostView): 
   });
 }
 
-/** Lines of /etc/hosts come before the answers of name servers, and etcd reads them without a restart. */
-function planNameFixes({ hosts, input }: ClusterView, { names = [] }: Remediation, view: HostView): Action[] {
-  const { resolves } = view.facts;
-  const wrong = hosts.flatMap(({ host: { address, dnsNames } }) =>
-    dnsNames
-      .filter((each) => !resolves[each]?.map(normalizeIp).includes(normalizeIp(address)))
-      .map((each) => ({ address, each })),
+/**
+ * Lines of /etc/hosts come before the answers of name servers, and etcd reads them without a restart. Once one host needs them, they are
+ * also written where the next boot would lose a name.
+ */
+function planNameFixes(cluster: ClusterView, { names = [] }: Remediation, view: HostView): Action[] {
+  const { input, hosts, profileArg } = cluster;
+  const isNeeded = hosts.some((target) =>
+    target.host.dnsNames.some(
+      (name) =>
+        (names.includes(view.name) && !leadsTo(target, view.facts.resolves[name])) ||
+        (names.length > 0 && isLostAtBoot(view, target, name)),
+    ),
   );
-  if (!names.includes(view.name) || wrong.length === 0) return [];
-  const backup = getAsidePath(view, HOSTS, input.stamp);
-  const lines = wrong.map(({ address, each }) => `${address} ${each}`);
-  const former = wrong.filter(({ each }) => resolves[each]?.length);
+  const edits = isNeeded ? editHostsFiles(input.profile, view.facts, input.facts) : [];
+  if (edits.length === 0) return [];
   return planAction('mend', view.name, {
     id: `names:${view.name}`,
-    title: t`write the members’ addresses into ${HOSTS}: ${lines.join(', ')}`,
-    why: t`It does not find them by these names. What ${HOSTS} has for them now is replaced, and kept in ${backup}.`,
-    commands: [
-      `umask 077; ${quoteAll(['mkdir', '-p', posix.dirname(backup)])}`,
-      quoteAll(['cp', '-p', HOSTS, backup]),
-      // Other names of the same line stay.
-      ...former.map(({ each }) =>
-        quoteAll([
-          'sed',
-          '-i',
-          '-E',
-          `s/^([^#]*[[:space:]])${each.replaceAll('.', '\\.')}([[:space:]]|$)/\\1\\2/`,
-          HOSTS,
-        ]),
-      ),
-      `${quoteAll(['printf', '%s\\n', '', ...lines])} >>${HOSTS}`,
-    ],
+    title: t`write the members’ addresses into ${formatList(edits.map(({ path }) => path))}: ${listHostsLines(input.profile.hosts).join(', ')}`,
+    why: t`The host must find each member by name, also after a reboot. Conflicting entries are commented out.`,
+    commands: [`etcd-wizard handoff dns ${profileArg} --install-hosts`],
+    writes: edits.map(({ before: _, ...file }) => file),
   });
 }
-
-const HOSTS = '/etc/hosts';
 
 /** Home folders stay closed: the data should move elsewhere instead. */
 const HOME = /^(?:\/root|\/home|\/run\/user)(?:\/|$)/;

@@ -42,7 +42,7 @@ import {
 } from './kubeadm.ts';
 import { checkKubelet } from './kubelet.ts';
 import { checkClocks, checkDiskSpace, checkFileSystems, checkWriteAccess } from './machine.ts';
-import { checkMulticastNames, checkNameResolution } from './names.ts';
+import { checkMulticastNames, checkNameResolution, checkNamesAfterBoot } from './names.ts';
 import {
   checkDuplicates,
   checkMemberCount,
@@ -120,6 +120,7 @@ const CHECKS: readonly Check[] = [
   onHosts(checkOwnAddress),
   onHosts(checkDuplicates),
   onHosts(checkNameResolution),
+  onHosts(checkNamesAfterBoot),
   onHosts(checkMulticastNames),
   onHosts(checkPeerSources),
   checkPorts,

@@ -2,9 +2,37 @@
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
 import { isLoopback, normalizeIp } from '../../pki/ip.ts';
+import { resolveAfterBoot } from '../etc-hosts.ts';
 import { stop, warn } from '../finding.ts';
+import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
+
+/** Whether the addresses of a name include the member's, and none of another host. */
+export function leadsTo({ host, facts }: HostView, addresses: readonly string[] = []): boolean {
+  const own = [host.address, ...facts.addresses.map(({ address }) => address)].map(normalizeIp);
+  const found = addresses.map(normalizeIp);
+  return found.includes(normalizeIp(host.address)) && found.every((each) => own.includes(each));
+}
+
+/** Whether a name leads from one host to a member now, but not after cloud-init has rewritten /etc/hosts. */
+export const isLostAtBoot = ({ facts }: HostView, target: HostView, name: string): boolean =>
+  leadsTo(target, facts.resolves[name]) && !leadsTo(target, resolveAfterBoot(facts, name));
+
+const listTemplates = (views: readonly HostView[]): string[] =>
+  unique(views.flatMap(({ facts }) => facts.cloudInit?.template.path ?? []));
+
+/** Follows any advice to edit /etc/hosts by hand on these hosts. */
+export const adviseOnCloudInit = (views: readonly HostView[]): string[] =>
+  listTemplates(views).map(
+    (path) => t`cloud-init rewrites /etc/hosts at every boot, so make the same change in ${path}.`,
+  );
+
+const offerInstall = (profileArg: string): string[] => [
+  t`Or let the wizard keep the names in /etc/hosts on all members:`,
+  `etcd-wizard handoff dns ${profileArg} --install-hosts`,
+];
 
 /** A member's advertised name must resolve to it on every host. Its other names only matter to clients. */
 export const checkNameResolution: Check = ({ input: { profile }, hosts, profileArg }) =>
@@ -12,7 +40,6 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
     target.host.dnsNames.map((name, index) => {
       const { address } = target.host;
       const wanted = normalizeIp(address);
-      const own = [wanted, ...target.facts.addresses.map((each) => normalizeIp(each.address))];
       const record = `${address} ${name}`;
       const advertised = profile.addressing === 'dns' && index === 0;
       const report = advertised ? stop : warn;
@@ -27,6 +54,7 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
             remedy: [
               t`Add a record in your DNS, or a line in /etc/hosts on these hosts:`,
               record,
+              ...adviseOnCloudInit(unknown),
               t`Records for your DNS server, and lines that the wizard keeps in /etc/hosts of the members:`,
               `etcd-wizard handoff dns ${profileArg} --format routeros`,
               `etcd-wizard handoff dns ${profileArg} --install-hosts`,
@@ -34,24 +62,63 @@ export const checkNameResolution: Check = ({ input: { profile }, hosts, profileA
           }),
         hosts.map((view) => {
           const found = (view.facts.resolves[name] ?? []).map(normalizeIp);
-          if (found.length === 0 || (found.includes(wanted) && found.every((each) => own.includes(each)))) return [];
+          if (found.length === 0 || leadsTo(target, found)) return [];
           if (view === target && found.some(isLoopback) && !isLoopback(wanted))
             return report('name-loopback', [target], {
               what: t`On ${target.name} its own name ${name} means ${formatList(found)}.`,
               why: t`Debian’s installer puts the host’s name on 127.0.1.1 in /etc/hosts; etcd does not listen there.`,
-              remedy: [t`Change that line of /etc/hosts on ${target.name} to:`, record],
+              remedy: [
+                t`Change that line of /etc/hosts on ${target.name} to:`,
+                record,
+                ...adviseOnCloudInit([view]),
+                ...offerInstall(profileArg),
+              ],
             });
           return report('name-elsewhere', [view], {
             what: t`On ${view.name} the name ${name} means ${formatList(found)}, not ${address}.`,
             why: advertised
               ? t`Members would dial the wrong host for ${target.name}; a peer that comes from another address than its name says is refused.`
               : t`Clients would look for ${target.name} in the wrong place.`,
-            remedy: [t`Correct the record in your DNS or the line in /etc/hosts to:`, record],
+            remedy: [
+              t`Correct the record in your DNS or the line in /etc/hosts to:`,
+              record,
+              ...adviseOnCloudInit([view]),
+              ...offerInstall(profileArg),
+            ],
           });
         }),
       ];
     }),
   );
+
+/**
+ * Stops a new member from depending on names that a reboot takes away. Between members that exist already it warns: they depend on
+ * them anyway, and a stop would block renewals, and the replacement of a dead host, which `handoff dns` could not reach.
+ */
+export const checkNamesAfterBoot: Check = ({ input: { profile }, hosts, profileArg }) => {
+  const lost = hosts.flatMap((target) =>
+    target.host.dnsNames.flatMap((name, index) =>
+      hosts
+        .filter((view) => isLostAtBoot(view, target, name))
+        .map((view) => ({ view, target, name, isAdvertised: profile.addressing === 'dns' && index === 0 })),
+    ),
+  );
+  if (lost.length === 0) return [];
+  const views = hosts.filter((each) => lost.some(({ view }) => view === each));
+  const advertised = lost.filter(({ isAdvertised }) => isAdvertised);
+  const report = advertised.some(({ view, target }) => !view.hasStarted || !target.hasStarted) ? stop : warn;
+  return report('name-lost-at-boot', views, {
+    what: t`After a reboot, ${formatList(views)} would no longer resolve ${formatList(unique(lost.map(({ name }) => name)))} correctly.`,
+    why:
+      advertised.length > 0
+        ? t`cloud-init rewrites /etc/hosts at every boot and discards manual changes. Members dial each other by these names.`
+        : t`cloud-init rewrites /etc/hosts at every boot and discards manual changes.`,
+    remedy: [
+      t`Repeat your changes in ${formatList(listTemplates(views))}, or let the wizard write the names there:`,
+      `etcd-wizard handoff dns ${profileArg} --install-hosts`,
+    ],
+  });
+};
 
 export const checkMulticastNames: Check = ({ input: { profile }, hosts }) => {
   const local = hosts.filter(({ host }) => host.dnsNames[0]?.toLowerCase().endsWith('.local'));

@@ -9,6 +9,7 @@ import { listLeafSpecs } from '../leaves.ts';
 import { findUnexpectedSources, isPeerAccepted } from '../peer-sources.ts';
 import { inspectFile } from '../view.ts';
 import type { Check } from './check.ts';
+import { adviseOnCloudInit } from './names.ts';
 
 /** With this feature gate etcd 3.6 dials from its advertised address, which must not be a name then. */
 const FROM_OWN_ADDRESS = 'SetMemberLocalAddr';
@@ -51,6 +52,7 @@ export const checkPeerSources: Check = ({ input, hosts, state }) => {
               `${formatReverseName(address)}. IN PTR ${name}.`,
               `${own?.address} ${name}`,
               `${address} ${name}`,
+              ...adviseOnCloudInit(hosts.filter((view) => by.includes(view.name))),
             ]),
         ...(profile.addressing === 'ip' && isIP(own?.address ?? '') !== 0
           ? [

@@ -3,9 +3,10 @@ import { posix } from 'node:path';
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import { adviseOnDisks, parseTiming } from '../../etcd/tuning.ts';
+import { putBundle } from '../../hosts/bundle.ts';
 import { measureFsync } from '../../hosts/disk.ts';
 import { ENTER } from '../../hosts/scripts/enter.ts';
-import type { ActionOf } from '../../plan/types.ts';
+import type { ActionOf, TextFile } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
 import { removePackages } from './package.ts';
@@ -92,10 +93,25 @@ export const ensureUser = (context: ApplyContext, { host }: ActionOf<'ensure-use
   runScript(context, host, ENSURE_USER, { step: 'user', what: t`the user etcd could not be made` });
 
 /** Runs the commands as the plan showed them. They are already quoted. */
-export function runFix(context: ApplyContext, { host, title, commands, removes }: ActionOf<'mend'>): Promise<void> {
+export function runFix(
+  context: ApplyContext,
+  { host, title, commands, removes, writes }: ActionOf<'mend'>,
+): Promise<void> {
   const what = t`this could not be done: ${title}`;
   if (removes) return removePackages(context, { host, commands, ...removes }, what);
+  if (writes) return writeTexts(context, host, writes);
   return runScript(context, host, ['set -e', ...commands].join('\n'), { step: 'mend', what, next: commands });
+}
+
+async function writeTexts(context: ApplyContext, host: string, texts: readonly TextFile[]): Promise<void> {
+  const files = texts.map(({ text, ...file }) => ({ ...file, content: Buffer.from(text) }));
+  const backupFolder = `/var/backups/etcd-wizard/${context.profile.name}/${context.stamp}`;
+  context.touched.add(host);
+  await putBundle(
+    getTransport(context, host),
+    { files, folders: [], versioned: [], backupFolder },
+    { privileged: true, signal: context.signal },
+  );
 }
 
 /** Measurements by run: fsync by member, milliseconds. */

@@ -16,9 +16,9 @@ const resolveNames = () => {
 
 beforeEach(() => cluster.configure('', { pi1: 'dnsNames: [etcd1.home]', pi2: 'dnsNames: [etcd2.home, two.home]' }));
 
-it('is written beside other lines, with a warning about what would win, and taken away again', async () => {
+it('is written beside other lines, takes its names out of those that conflict, and is undone by --remove', async () => {
   setHosts('127.0.0.1 localhost\n10.0.11.9 Etcd1.home # old\n');
-  pi2.files.set('/etc/hosts', { text: "# 'manage_etc_hosts' as True\n::1 localhost\n", mode: '600' });
+  pi2.files.set('/etc/hosts', { text: '::1 localhost\n', mode: '600' });
   for (const host of [pi1, pi2]) host.names.set('etcd1.home', '127.0.0.1').set('two.home', '10.0.11.9');
   const shown = [await cluster.show(COMMAND, { isTyped: true, input: 'n\n' }), await cluster.show(`${COMMAND} --yes`)];
   resolveNames();

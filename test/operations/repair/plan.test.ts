@@ -1,12 +1,8 @@
 /** What the doctor proved beyond the files of a cluster, as actions of the same plan; without it a replay leaves it alone. */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Remediation } from '../../../src/doctor/fix/remediation.ts';
 import { createFix } from '../../../src/operations/repair/operation.ts';
-import { factsOf, fakeCa, healthyWorld, type World } from '../../plan/fixtures.ts';
+import { factsOf, fakeCa, healthyWorld, rootFile, type World } from '../../plan/fixtures.ts';
 import { planOperation } from '../plans.ts';
 
 const NONE: Remediation = { clocks: [], effective: {}, closed: [], restarts: [] };
@@ -115,18 +111,21 @@ describe('names that a host does not know', () => {
   it('are written into /etc/hosts, where another address leaves its line', () => {
     const world = named();
     resolve(world, { ...right, 'pi1.home': [], 'pi3.home': ['10.0.11.9'] });
+    factsOf(world, 'pi2').files['/etc/hosts'] = rootFile(
+      '/etc/hosts',
+      '127.0.0.1 localhost\n10.0.11.9 old pi3.home pi3xhome',
+    );
     expect(planned(world).actions).toEqual([]);
     const { actions } = planned(world, { names: ['pi2'] });
-    expect(actions).toMatchObject([
-      { kind: 'mend', host: 'pi2', title: expect.stringContaining('10.0.11.3 pi3.home') },
-    ]);
-    const file = join(mkdtempSync(join(tmpdir(), 'hosts-')), 'hosts');
-    writeFileSync(file, '127.0.0.1 localhost\n10.0.11.9 old pi3.home pi3xhome # pi3.home');
-    for (const command of actions[0]?.commands.slice(2) ?? [])
-      execFileSync('sh', ['-c', command.replaceAll('/etc/hosts', file)]);
-    expect(readFileSync(file, 'utf8')).toBe(
-      '127.0.0.1 localhost\n10.0.11.9 old  pi3xhome # pi3.home\n10.0.11.1 pi1.home\n10.0.11.3 pi3.home\n',
-    );
+    const text = `127.0.0.1 localhost
+10.0.11.9 old pi3xhome # etcd-wizard homelab replaced: 10.0.11.9 old pi3.home pi3xhome
+# BEGIN etcd-wizard homelab
+10.0.11.1 pi1.home
+10.0.11.2 pi2.home
+10.0.11.3 pi3.home
+# END etcd-wizard homelab
+`;
+    expect(actions).toMatchObject([{ kind: 'mend', host: 'pi2', writes: [{ path: '/etc/hosts', text }] }]);
   });
 
   it('stay as they are on other hosts, and once they are right', () => {

@@ -1,0 +1,40 @@
+/** Reads /etc/hosts, and the template from which cloud-init rewrites it at every boot. Pure. */
+import { isIP } from 'node:net';
+import type { HostFacts } from '../base/facts.ts';
+import { isLoopback } from '../pki/ip.ts';
+
+/** Asking for this file also gathers `cloudInit`. */
+export const ETC_HOSTS = '/etc/hosts';
+
+/** @returns undefined for comments and other text. In a template, a name can be the placeholder {{hostname}} or {{fqdn}}. */
+export function parseHostsLine(line: string): { address: string; names: string[] } | undefined {
+  const entry = line.replace(/#.*/s, '').replace(/\{\{\s*(\w+)\s*\}\}/g, '{{$1}}');
+  const [address = '', ...names] = entry.trim().split(/\s+/);
+  return isIP(address) === 0 ? undefined : { address, names };
+}
+
+const parseHosts = (text = '') => text.split('\n').flatMap((line) => parseHostsLine(line) ?? []);
+
+export const getShortHostname = ({ hostname }: HostFacts): string => hostname.toLowerCase().replace(/\..*/, '');
+
+/** The names that a word of a hosts line stands for, in lowercase. cloud-init's FQDN is among those that it put on a loopback address. */
+export function expandName(word: string, facts: HostFacts): string[] {
+  if (word === '{{hostname}}') return [getShortHostname(facts)];
+  if (word !== '{{fqdn}}') return [word.toLowerCase()];
+  const local = parseHosts(facts.files[ETC_HOSTS]?.content).filter(({ address }) => isLoopback(address));
+  return [facts.hostname, ...local.flatMap(({ names }) => names)].map((name) => name.toLowerCase());
+}
+
+/** The addresses that a name will have on the host after its next boot. */
+export function resolveAfterBoot(facts: HostFacts, name: string): string[] {
+  const { cloudInit, resolves, files } = facts;
+  const now = resolves[name] ?? [];
+  if (cloudInit?.template.content === undefined) return now;
+  const lookUp = (text?: string) =>
+    parseHosts(text)
+      .filter(({ names }) => names.some((word) => expandName(word, facts).includes(name.toLowerCase())))
+      .map(({ address }) => address);
+  const kept = lookUp(cloudInit.template.content);
+  if (kept.length > 0) return kept;
+  return lookUp(files[ETC_HOSTS]?.content).length > 0 ? (cloudInit.inDns[name] ?? []) : now;
+}
