@@ -6,7 +6,7 @@ import { t } from '../base/language.ts';
 import { type FactRecord, parseClock, parseFactReport } from './facts-lines.ts';
 import { parseFacts } from './facts-parse.ts';
 import { prepareTls } from './prepare.ts';
-import { BOOT, frameScript, scriptThenInput } from './scripts/boot.ts';
+import { BOOT, scriptThenInput } from './scripts/boot.ts';
 import { FACTS_AS_ROOT_SCRIPT, FACTS_SCRIPT } from './scripts/facts.ts';
 import { withFixedPath } from './scripts/path.ts';
 import type { ExecResult, Transport } from './transport.ts';
@@ -51,7 +51,8 @@ export async function inspectHost(
 ): Promise<HostReport> {
   const { host } = transport;
   const questions = { ...NOTHING, ...asked };
-  const input = encodeQuestions(questions);
+  // On standard input: a command has to fit into one SSH packet, of which servers need to accept only 35,000 bytes.
+  const input = scriptThenInput(FACTS_SCRIPT, encodeQuestions(questions));
   const options = { input, signal, timeoutMs: FACTS_MS, label: STEP };
   const sent = Date.now();
   // The clock is the first line of the output. Its arrival ends the measured round trip.
@@ -65,7 +66,7 @@ export async function inspectHost(
   prepareTls();
   const first = await transport.exec(FACTS_AS_ROOT_SCRIPT, {
     ...options,
-    args: [frameScript(FACTS_SCRIPT), mode, BOOT, withFixedPath(BOOT)],
+    args: [mode, BOOT, withFixedPath(BOOT)],
     onLine,
   });
   const text = first.stdout.toString();
@@ -94,7 +95,6 @@ export async function inspectHost(
   if (privilege !== 'sudo-password' || transport.kind === 'local') return describe(records, clock.epochMs);
   const second = await transport.exec(BOOT, {
     ...options,
-    input: scriptThenInput(FACTS_SCRIPT, input),
     privileged: true,
   });
   const root = parseFactReport(second.stdout.toString());

@@ -47,7 +47,7 @@ it('each answer is taken as in the file', async () => {
     const host = answeringHost('pi1', (_script, { args, input, privileged, onLine }) => {
       const text = String(input);
       asked.push(
-        `  asked${privileged ? ' as root' : ''}: ${args?.[1] ?? ''} ${JSON.stringify(text.slice(text.lastIndexOf('files')))}`,
+        `  asked${privileged ? ' as root' : ''}: ${args?.[0] ?? ''} ${JSON.stringify(text.slice(text.lastIndexOf('files')))}`,
       );
       for (const line of ['', clock(0), clock(0)]) onLine?.(line, 'stdout');
       const stdout = !privileged ? `\n${clock(60_000)}\n${answers[0]}` : answers[1];
@@ -99,7 +99,7 @@ it.each([
   async (privilege, mode) => {
     const asked: unknown[] = [];
     const host = answeringHost('pi1', (_script, { args, input, label, timeoutMs }) => {
-      asked.push(args?.[1], String(input), label, timeoutMs);
+      asked.push(args?.[0], String(input).split('\n#end\n').at(-1), label, timeoutMs);
       return { stderr: '1\n2\n3\n \n4\n5\n6\n' };
     });
     const failed = inspectHost(Object.assign(host, { privilege }), { files: ['/a', '/k'], secrets: ['/k'] });

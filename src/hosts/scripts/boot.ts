@@ -11,8 +11,7 @@ case $s in *'
 #end') eval "$s"; exit ;; esac; exit 71`;
 
 /** A script as {@link BOOT} takes it, without the last line break. */
-export const frameScript = (script: string): string =>
-  `${Buffer.byteLength(script) + '\n#end\n'.length}\n${script}\n#end`;
+const frameScript = (script: string): string => `${Buffer.byteLength(script) + '\n#end\n'.length}\n${script}\n#end`;
 
 /** The standard input for {@link BOOT}: a script, then the script's own input. */
 export function scriptThenInput(script: string, input: Buffer = Buffer.alloc(0)): Buffer {

@@ -19,20 +19,20 @@ import { AS_OWNER, HIDDEN, MAY_READ, PLACED, SHELL_HELPERS } from './shell-helpe
 import { STARTS_AT_BOOT } from './starts-at-boot.ts';
 
 /**
- * $1 is FACTS_SCRIPT as BOOT takes it, $2 `plain` to keep the current privileges, $3 BOOT, $4 BOOT for sudo and doas, which replace the
- * PATH. The clock comes first, since its arrival is timed.
+ * Takes BOOT's input: FACTS_SCRIPT, then its questions. $1 is `plain` to keep the current privileges, $2 BOOT, $3 BOOT for sudo and doas,
+ * which replace the PATH. The clock comes first, since its arrival is timed.
  */
 export const FACTS_AS_ROOT_SCRIPT = `
 printf '\\n@etcd-wizard-clock %s\\n' "$(date +%s%N)"
-look=$1 boot=$3 elevated_boot=$4
-questions=$(cat)
+boot=$2 elevated_boot=$3
+input=$(cat)
 id=$(LC_ALL=C id)
 # look HOW COMMAND...: runs FACTS_SCRIPT under that command. Its report leaves in one piece, since every line would be an SSH packet.
 look() {
   printf '\\n@etcd-wizard-look %s %s\\n' "$1" "$id"
   shift
   [ $# -eq 0 ] && loader=$boot || loader=$elevated_boot
-  report=$(printf '%s\\n%s\\n' "$look" "$questions" | "$@" sh -c "$loader")
+  report=$(printf '%s\\n' "$input" | "$@" sh -c "$loader")
   set -- $?
   printf '%s\\n' "$report"
   return "$1"
@@ -41,7 +41,7 @@ case $id in
   'uid=0('*) look root; exit ;;
 esac
 how=none
-if [ "$2" != plain ]; then
+if [ "$1" != plain ]; then
   # FACTS_SCRIPT exits with 42. Any other status means that it did not run.
   if command -v sudo >/dev/null; then
     look sudo sudo -n; [ $? -eq 42 ] && exit 42
