@@ -12,6 +12,7 @@ import { keys } from './keys.ts';
 import { manyHosts } from './many-hosts.ts';
 import { newCluster } from './new-cluster.ts';
 import { type Row, table } from './report.ts';
+import { restoreKeys } from './restore-keys.ts';
 import { firstFrame, healthPane } from './terminal.ts';
 
 interface Part {
@@ -33,6 +34,7 @@ const PARTS: Record<string, Part> = {
   frame: { needsLab: false, measure: () => inFolder((home) => firstFrame(15, home)) },
   keys: { needsLab: false, measure: () => inFolder((home) => keys(30, home)) },
   explain: { needsLab: false, measure: () => inFolder((folder) => explain(3, folder)) },
+  'restore-keys': { needsLab: false, measure: () => inFolder(restoreKeys) },
   evening: { needsLab: true, measure: firstEvening },
   diagnosis: { needsLab: true, measure: () => diagnosis(7) },
   cluster: { needsLab: true, measure: () => newCluster(5, 'present') },

@@ -6,7 +6,7 @@ const VARINT = 0;
 const BYTES = 2;
 
 /** @param fields by number; undefined ones are left out, those of a list repeated */
-export function encodeMessage(fields: Readonly<Record<number, Value | readonly string[]>>): Buffer {
+export function encodeMessage(fields: Readonly<Record<number, Value | readonly (string | Buffer)[]>>): Buffer {
   const parts = Object.entries(fields).flatMap(([field, value]) =>
     [value].flat().flatMap((each: Value) => encodeField(BigInt(field), each)),
   );

@@ -1,5 +1,6 @@
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { type ChangeOptions, changeCluster } from '../health/change.ts';
 import type { EndpointClient } from '../health/endpoint.ts';
 import { EndpointError } from '../health/failure.ts';
 import { askWithQuorum, type ClusterTarget } from '../health/wait.ts';
@@ -11,11 +12,16 @@ export interface NamedTarget extends ClusterTarget {
 
 /**
  * Asks one member after another, until one has answered everything.
+ * @param change for writes, which are repeated until etcd has answered
  * @throws WizardError `quorum`
  */
-export async function askCluster<T>(target: NamedTarget, ask: (client: EndpointClient) => Promise<T>): Promise<T> {
+export async function askCluster<T>(
+  target: NamedTarget,
+  ask: (client: EndpointClient) => Promise<T>,
+  change?: ChangeOptions,
+): Promise<T> {
   try {
-    return await askWithQuorum(target, ask);
+    return await (change ? changeCluster(target, ask, change) : askWithQuorum(target, ask));
   } catch (thrown) {
     if (!(thrown instanceof EndpointError)) throw thrown;
     throw new WizardError('quorum', t`The keys of ${target.cluster} cannot be read or written now.`, {

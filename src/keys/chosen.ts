@@ -1,9 +1,12 @@
 /** The keys that are to come back from a snapshot, and what the cluster has in their place. */
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
-import type { EndpointClient, PresentKey } from '../health/endpoint.ts';
-import { formatKey, toBytes } from './key-text.ts';
+import { unlessAborted } from '../base/parallel.ts';
+import type { KeyClient, PresentKey } from '../health/key-client.ts';
+import type { RunContext } from '../plan/interaction.ts';
+import { formatKey } from './key-text.ts';
 import { type KubernetesObject, parseObject } from './kubernetes.ts';
+import { forEachAtOnce, readPresent, splitIntoPages, trackProgress } from './pages.ts';
 import type { KeySource, StoredValue } from './snapshot-keys.ts';
 
 /** Names are as in memory (./key-text.ts). */
@@ -28,10 +31,7 @@ export interface ChosenKey {
   isEncrypted?: true;
 }
 
-export type KeysClient = Pick<EndpointClient, 'read' | 'replace' | 'hasLease'>;
-
-/** Requests under way. */
-const AT_ONCE = 32;
+export type KeysClient = Pick<KeyClient, 'read' | 'readRange' | 'replace' | 'put' | 'hasLease'>;
 
 /** @returns sorted names @throws WizardError `bad-input` for what the snapshot does not have */
 export function chooseNames({ table }: Pick<KeySource, 'table'>, { keys, prefixes }: Choice, show: string): string[] {
@@ -48,13 +48,13 @@ export function chooseNames({ table }: Pick<KeySource, 'table'>, { keys, prefixe
   return [...names].sort();
 }
 
-/** @throws EndpointError; WizardError; the signal's reason */
+/** @param names sorted, as the result is @throws EndpointError; WizardError; the signal's reason */
 export async function inspectKeys(
   source: KeySource,
   client: KeysClient,
   names: readonly string[],
   { onlyDeleted, withoutLease }: Choice,
-  signal: AbortSignal,
+  { emit, signal }: Pick<RunContext, 'emit' | 'signal'>,
 ): Promise<ChosenKey[]> {
   const leases = new Map<string, Promise<boolean>>();
   const hasEnded = async (lease: string): Promise<boolean> => {
@@ -64,33 +64,35 @@ export async function inspectKeys(
     return !(await isThere);
   };
   const chosen: ChosenKey[] = [];
-  await forEachAtOnce(names, signal, async (name) => {
-    const [before, now] = await Promise.all([source.read(name), client.read(toBytes(name))]);
-    const state = now === undefined ? 'deleted' : isSame(before, now) ? 'same' : 'changed';
-    if (onlyDeleted && state === 'changed') return;
-    const object = parseObject(before.value);
-    chosen.push({
-      name,
-      state: state !== 'same' && (await hasEnded(before.lease)) ? 'ended' : state,
-      revision: now?.revision ?? 0,
-      ...(object && { object }),
-      ...(before.value.subarray(0, 8).toString('latin1') === 'k8s:enc:' && { isEncrypted: true }),
+  const report = trackProgress(emit, 'compared', names.length);
+  let done = 0;
+  for (const page of splitIntoPages(
+    names.map((name) => ({ name })),
+    source.table,
+  )) {
+    const present = await unlessAborted(readPresent(client, page), signal);
+    const inspected: ChosenKey[] = [];
+    await forEachAtOnce(page, signal, async ({ name }) => {
+      const [before, now] = [await source.read(name), present.get(name)];
+      const state = now === undefined ? 'deleted' : isSame(before, now) ? 'same' : 'changed';
+      if (onlyDeleted && state === 'changed') return;
+      const object = parseObject(before.value);
+      inspected.push({
+        name,
+        state: state !== 'same' && (await hasEnded(before.lease)) ? 'ended' : state,
+        revision: now?.revision ?? 0,
+        ...(object && { object }),
+        ...(before.value.toString('latin1', 0, 8) === 'k8s:enc:' && { isEncrypted: true }),
+      });
     });
-  });
-  return chosen.sort((a, b) => (a.name < b.name ? -1 : 1));
+    chosen.push(...inspected.sort(byName));
+    done += page.length;
+    report(done);
+  }
+  return chosen;
 }
+
+const byName = (a: { name: string }, b: { name: string }): number => (a.name < b.name ? -1 : 1);
 
 export const isSame = (before: Pick<StoredValue, 'value'>, now: Pick<PresentKey, 'value'>): boolean =>
   before.value.equals(now.value);
-
-/** @throws the first error; the signal's reason */
-export async function forEachAtOnce<T>(
-  items: readonly T[],
-  signal: AbortSignal,
-  work: (item: T) => Promise<void>,
-): Promise<void> {
-  for (let at = 0; at < items.length; at += AT_ONCE) {
-    signal.throwIfAborted();
-    await Promise.all(items.slice(at, at + AT_ONCE).map(work));
-  }
-}

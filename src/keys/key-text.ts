@@ -3,6 +3,7 @@
  * which compares as etcd does and takes least space.
  */
 import { cleanLine } from '../base/clean.ts';
+import { formatSome } from '../base/format.ts';
 
 /** A character in UTF-8, or a byte that is none. */
 const PIECES = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|./gs;
@@ -23,3 +24,19 @@ export const parseKey = (text: string): string =>
     .replace(/\\x([0-9a-f]{2})/gi, (_, byte: string) => String.fromCharCode(Number.parseInt(byte, 16)));
 
 export const toBytes = (name: string): Buffer => Buffer.from(name, 'latin1');
+
+const LISTED = 3;
+/** "a, b, c and 4 more". Only the listed ones are formatted: there may be millions. */
+export const formatSomeKeys = <T>(keys: readonly T[], format: (key: T) => string): string =>
+  formatSome(
+    keys.map((key, index) => (index < LISTED ? format(key) : '')),
+    LISTED,
+  );
+
+/** For lists, where one long name would widen every row. The end stays, since names often differ only there. */
+export function abbreviateKey(name: string): string {
+  const characters = [...formatKey(name)];
+  return characters.length > 100
+    ? `${characters.slice(0, 70).join('')}…${characters.slice(-29).join('')}`
+    : characters.join('');
+}

@@ -1,5 +1,6 @@
 /** Opens what keys can be read from: a snapshot of etcd, or values that an earlier run has overwritten. */
 import { open, stat } from 'node:fs/promises';
+import { unlessAborted } from '../base/parallel.ts';
 import { explainSnapshotError, inspectSnapshotFile, readSnapshotFile } from '../replay/snapshot/file.ts';
 import { readReplacedValues } from './replaced-values.ts';
 import { type KeySource, SnapshotKeys } from './snapshot-keys.ts';
@@ -21,7 +22,7 @@ export async function openKeys(
   { prefix = '', isVerified = false, signal }: OpenOptions,
 ): Promise<{ source: KeySource; revision?: number }> {
   if (await isText(path)) return { source: await readReplacedValues(path, prefix) };
-  const { revision } = await (isVerified ? inspectSnapshotFile : readSnapshotFile)(path);
+  const { revision } = await unlessAborted((isVerified ? inspectSnapshotFile : readSnapshotFile)(path), signal);
   return { source: await SnapshotKeys.open(path, prefix, signal), revision };
 }
 

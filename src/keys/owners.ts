@@ -50,19 +50,20 @@ export async function findMissingOwners(
       needs.set(identify(need), known);
     }
   if (needs.size === 0) return [];
-  const names = new Set([...needs.values()].map(({ need }) => need.name));
+  const byName = new Map<string, Need[]>();
+  for (const { need } of needs.values()) byName.set(need.name, [...(byName.get(need.name) ?? []), need]);
   const returning = new Set(chosen.map(({ name }) => name));
   const gone = new Map<Need, { key: string; object: KubernetesObject }>();
   // Which folder has the objects of a kind is not written anywhere.
   for (const key of source.table.keys()) {
-    if (!names.has(key.slice(key.lastIndexOf('/') + 1)) || returning.has(key)) continue;
+    if (!byName.has(key.slice(key.lastIndexOf('/') + 1)) || returning.has(key)) continue;
     signal.throwIfAborted();
     const object = parseObject((await source.read(key)).value);
     if (object === undefined) continue;
-    const met = [...needs.values()].filter(({ need }) => isMeant(need, object));
+    const met = (byName.get(object.name) ?? []).filter((need) => isMeant(need, object));
     if (met.length === 0) continue;
     const now = parseObject((await client.read(toBytes(key)))?.value ?? Buffer.alloc(0));
-    for (const { need } of met) if (now === undefined || !isMeant(need, now)) gone.set(need, { key, object });
+    for (const need of met) if (now === undefined || !isMeant(need, now)) gone.set(need, { key, object });
   }
   const isLost = (need: Need): boolean => gone.has(needs.get(identify(need))?.need ?? need);
   return [...gone].flatMap(([need, { key, object }]) => {
@@ -83,21 +84,23 @@ export function arrangeByOwner(chosen: readonly ChosenKey[]): ChosenKey[][] {
   const byUid = new Map(chosen.flatMap((key) => (key.object ? [[key.object.uid, key]] : [])));
   const depths = new Map<ChosenKey, number>();
   const measure = (key: ChosenKey): number => {
+    const { object } = key;
+    if (object === undefined || [NAMESPACE, 'CustomResourceDefinition'].includes(object.kind)) return 0;
     const known = depths.get(key);
     if (known !== undefined) return known;
-    const { object } = key;
-    const isFirst = object === undefined || [NAMESPACE, 'CustomResourceDefinition'].includes(object.kind);
     // Ends a circle of owners.
     depths.set(key, 0);
-    const owners = (object?.owners ?? []).flatMap(({ uid }) => byUid.get(uid) ?? []);
-    const depth = isFirst ? 0 : 1 + Math.max(0, ...owners.map(measure));
+    const owners = object.owners.flatMap(({ uid }) => byUid.get(uid) ?? []);
+    const depth = 1 + Math.max(0, ...owners.map(measure));
     depths.set(key, depth);
     return depth;
   };
   const groups: ChosenKey[][] = [];
   for (const key of chosen) {
     const depth = measure(key);
-    groups[depth] = [...(groups[depth] ?? []), key];
+    const group = groups[depth] ?? [];
+    group.push(key);
+    groups[depth] = group;
   }
   return groups.filter(Boolean);
 }

@@ -1,12 +1,12 @@
 /** What is written to bring keys back. Pure. */
-import { formatCount, formatSome } from '../base/format.ts';
+import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { quote, quoteAll } from '../base/quote.ts';
 import { planAction } from '../plan/action.ts';
 import { type Findings, flattenFindings, note, warn } from '../plan/finding.ts';
 import type { Plan } from '../plan/types.ts';
 import type { ChosenKey } from './chosen.ts';
-import { formatKey } from './key-text.ts';
+import { abbreviateKey, formatKey, formatSomeKeys } from './key-text.ts';
 import { formatObject } from './kubernetes.ts';
 import type { MissingOwner } from './owners.ts';
 
@@ -22,8 +22,8 @@ export interface KeysPlanInput {
 const MOST_COMMANDS = 1000;
 
 /** "Deployment default/web" or the name of the key. */
-const describe = ({ name, object }: ChosenKey): string => (object ? formatObject(object) : formatKey(name));
-const describeSome = (keys: readonly ChosenKey[]): string => formatSome(keys.map(describe));
+const describe = ({ name, object }: ChosenKey): string => (object ? formatObject(object) : abbreviateKey(name));
+const describeSome = (keys: readonly ChosenKey[]): string => formatSomeKeys(keys, describe);
 
 export function planKeys({ cluster, chosen, owners, replacedFile }: KeysPlanInput): Plan {
   const having = (state: ChosenKey['state']) => chosen.filter((key) => key.state === state);
@@ -76,7 +76,7 @@ const warnOfOwners = (owners: readonly MissingOwner[]): Findings =>
         : t`Kubernetes will delete ${formatCount(needed.length, 'object')} again, because ${owner} is gone, to which they belong.`,
       why: isNamespace
         ? t`In a namespace that does not exist nothing new can be created, such as the pods of a deployment.`
-        : formatSome(needed.map(formatKey)),
+        : formatSomeKeys(needed, abbreviateKey),
       remedy: [t`Bring it back as well, with this option:`, `--key ${quote(formatKey(key))}`],
     }),
   );

@@ -7,7 +7,7 @@ import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { isObject } from '../base/objects.ts';
 import { BoltError } from '../etcd/bolt.ts';
-import type { PresentKey } from '../health/endpoint.ts';
+import type { PresentKey } from '../health/key-client.ts';
 import { explainSnapshotError } from '../replay/snapshot/file.ts';
 import { toBytes } from './key-text.ts';
 import type { KeySource, StoredKey, StoredValue } from './snapshot-keys.ts';
@@ -15,7 +15,7 @@ import type { KeySource, StoredKey, StoredValue } from './snapshot-keys.ts';
 /** Adds to the file. It is on the disk once the returned function has ended. @throws WizardError `state` */
 export async function openReplacedValues(
   path: string,
-): Promise<{ add(name: string, present: PresentKey): Promise<void>; close(): Promise<void> }> {
+): Promise<{ add(keys: ReadonlyMap<string, PresentKey>): Promise<void>; close(): Promise<void> }> {
   const explain = (cause: unknown): never => {
     throw new WizardError('state', t`The present values cannot be saved into ${path}.`, {
       why: `${(cause as Error).message}.`,
@@ -27,9 +27,12 @@ export async function openReplacedValues(
     .then(() => open(path, 'a', 0o600))
     .catch(explain);
   return {
-    add: async (name, { value, revision, lease }) => {
-      const fields = { key: toBytes(name).toString('base64'), value: value.toString('base64') };
-      await handle.appendFile(`${JSON.stringify({ ...fields, mod_revision: revision, lease })}\n`).catch(explain);
+    add: async (keys) => {
+      const lines = [...keys].map(([name, { value, revision, lease }]) => {
+        const fields = { key: toBytes(name).toString('base64'), value: value.toString('base64') };
+        return `${JSON.stringify({ ...fields, mod_revision: revision, lease })}\n`;
+      });
+      await handle.appendFile(lines.join('')).catch(explain);
     },
     close: () =>
       handle

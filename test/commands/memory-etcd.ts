@@ -200,7 +200,7 @@ export class MemoryEtcd {
         member.size = member.used;
         change('defragment');
       },
-      Txn: () => this.#replace(request, answer, change),
+      Txn: () => answer(this.#transact(member.name, request)),
       HashKV: () => answer({ 2: 77n, 3: BigInt(this.#compacted) }),
       Snapshot: () => answer({ 3: this.formatSnapshot() }),
       MoveLeader: () => {
@@ -227,27 +227,29 @@ export class MemoryEtcd {
     const found = [...this.keys].filter(([key]) =>
       end === '' ? key === from : key >= from && (end === '\0' || key < end),
     );
-    return [{ 4: BigInt(found.length) }, ...found.map(([key]) => ({ 2: this.#formatKey(key) }))];
+    return [{ 4: BigInt(found.length) }, ...found.sort().map(([key]) => ({ 2: this.#formatKey(key) }))];
   }
 
   #formatKey(key: string): Buffer {
     return encodeMessage({ 1: key, 3: BigInt(this.#revisions.get(key) ?? 5), 4: 2n, 5: this.keys.get(key) });
   }
 
-  /** Writes a key if its last change is the one that the request names. */
-  #replace(request: Message, answer: (fields: Fields) => void, change: (call: string, fields: Fields) => void): void {
+  /** Writes a key if its last change is the one that the request names, or runs the nested transactions. */
+  #transact(member: string, request: Message): Fields {
     const [comparison] = request.messages(1);
-    const [put] = request.messages(2).flatMap((each) => each.messages(2));
-    const key = put?.text(1) ?? '';
-    const present = this.keys.has(key) ? (this.#revisions.get(key) ?? 5) : 0;
-    if (comparison?.number(6) !== present) {
-      answer({ 3: encodeMessage({ 1: encodeMessage(present ? { 2: this.#formatKey(key) } : {}) }) });
-      return;
+    const operations = request.messages(2);
+    if (comparison === undefined) {
+      const nested = operations.flatMap((each) => each.messages(4));
+      return { 2: true, 3: nested.map((each) => encodeMessage({ 4: encodeMessage(this.#transact(member, each)) })) };
     }
+    const [put] = operations.flatMap((each) => each.messages(2));
+    const key = put?.text(1) ?? '';
+    if (comparison.number(6) !== (this.keys.has(key) ? (this.#revisions.get(key) ?? 5) : 0)) return {};
     this.revision += 1;
     this.#revisions.set(key, this.revision);
     this.keys.set(key, put?.text(2) ?? '');
-    change(`put ${key}`, { 2: true });
+    this.#report(member, `put ${key}`);
+    return { 2: true };
   }
 
   /** The database of a member, and its checksum. */

@@ -127,6 +127,10 @@ export class TestCluster {
     return this.members.map(({ name, clientUrl }) => ({ name, url: clientUrl }));
   }
 
+  get pids(): number[] {
+    return [...this.#running.values()].flatMap(({ pid }) => pid ?? []);
+  }
+
   member(name: string): Member {
     const found = this.members.find((each) => each.name === name);
     if (found === undefined) throw new Error(`no member ${name}`);

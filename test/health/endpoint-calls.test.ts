@@ -190,17 +190,12 @@ const CALLS: [...Call, Answers][] = [
   ],
   [
     'replace',
-    (c) => c.replace(bytes('a'), PRESENT, 12),
+    (c) => c.replace([{ key: bytes('a'), ...PRESENT, revision: 12 }]),
     'KV/Txn',
-    {
-      1: encode({ 1: 0n, 2: 2n, 3: 'a', 6: 12n }),
-      2: encode({ 2: encode({ 1: 'a', 2: 'value', 3: 66n }) }),
-      3: encode({ 1: encode({ 1: 'a' }) }),
-    },
+    { 1: encode({ 1: 0n, 2: 2n, 3: 'a', 6: 12n }), 2: encode({ 2: encode({ 1: 'a', 2: 'value', 3: 66n }) }) },
     [
-      [{ 2: true }, { written: true }],
-      [{ 3: encode({ 1: encode(pair('a')) }) }, { written: false, present: PRESENT }],
-      [{}, { written: false, present: undefined }],
+      [{ 2: true }, [true]],
+      [{}, [false]],
     ],
   ],
   ['deleteAll', (c) => c.deleteAll('a/'), 'KV/DeleteRange', { 1: 'a/', 2: 'a0' }, DONE],

@@ -11,7 +11,7 @@ it('reads the keys with a prefix, also those of which etcdctl leaves empty field
   await writeFile(path, `{"key":"${btoa('a/empty')}"}\n`);
   const file = await openReplacedValues(path);
   for (const name of ['b/other', 'a/full'])
-    await file.add(name, { value: Buffer.from('xyz'), revision: 7, lease: '66' });
+    await file.add(new Map([[name, { value: Buffer.from('xyz'), revision: 7, lease: '66' }]]));
   await file.close();
   const source = await readReplacedValues(path, 'a/');
   const read = [...source.table].map(async ([name, { bytes }]) => ({ bytes, ...(await source.read(name)) }));
@@ -30,7 +30,9 @@ it('lets only the user read the values, which may be secrets', async () => {
 it('reports a value that cannot be added', async () => {
   const file = await openReplacedValues(join(folder, 'closed.json'));
   await file.close();
-  await expect(file.add('a', { value: Buffer.of(), revision: 7, lease: '0' })).rejects.toMatchObject({ code: 'state' });
+  await expect(file.add(new Map([['a', { value: Buffer.of(), revision: 7, lease: '0' }]]))).rejects.toMatchObject({
+    code: 'state',
+  });
 });
 
 it.each(['7', '{"key":"YQ==","value":7}', '{"key":'])('refuses the line %s', async (line) => {

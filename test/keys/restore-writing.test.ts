@@ -2,7 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { EndpointError } from '../../src/health/failure.ts';
+import { retryChange } from '../../src/health/change.ts';
+import { EndpointError, etcdFailure } from '../../src/health/failure.ts';
+import type { Replacement } from '../../src/health/key-client.ts';
 import { type Choice, chooseNames, type KeysClient } from '../../src/keys/chosen.ts';
 import { type KeysRequest, readKeysPlan, restoreKeys } from '../../src/keys/restore.ts';
 import { createFolder } from '../create-folder.ts';
@@ -17,11 +19,13 @@ function stage(names: string[], client: Partial<KeysClient> = {}, choice: Partia
   const calls: string[] = [];
   const member: KeysClient = {
     read: async () => undefined,
+    readRange: async () => ({ keys: [], hasMore: false }),
+    put: async () => undefined,
     hasLease: async (lease) => calls.push(`lease ${lease}?`) > 0,
     ...client,
-    replace: async (key, value, revision) => {
-      calls.push(`${key} with lease ${value.lease}`);
-      return (await client.replace?.(key, value, revision)) ?? { written: true };
+    replace: async (writes) => {
+      for (const { key, lease } of writes) calls.push(`${key} with lease ${lease}`);
+      return (await client.replace?.(writes)) ?? writes.map(() => true);
     },
   };
   const request: KeysRequest = {
@@ -44,7 +48,12 @@ function stage(names: string[], client: Partial<KeysClient> = {}, choice: Partia
     });
   return { request, calls, restore };
 }
-const refuse = (key: Buffer) => Promise.reject(new EndpointError('etcd', 'etcd', `No ${key}`));
+/** Refuses a request with any key but "ok". */
+const refuse: KeysClient['replace'] = async (writes) => {
+  const refused = writes.find(({ key }) => `${key}` !== 'ok');
+  if (refused) throw new EndpointError('etcd', 'etcd', `${refused.key}: lease not found`);
+  return writes.map(() => true);
+};
 
 it('chooses each key once, sorted', () => {
   const { source, choice } = stage(['b/2', 'b/1', 'c', 'a'], {}, { keys: ['c', 'b/2'], prefixes: ['b/'] }).request;
@@ -67,44 +76,44 @@ it('writes nothing if the plan is declined', async () => {
 });
 
 it('saves only what it overwrites, and writes nothing if that fails', async () => {
-  const reads: string[] = [];
-  const read = async (key: Buffer) => {
-    if (reads.push(`${key}`) === 6) throw new Error('lost');
-    return `${key}` === 'a' ? { value: Buffer.from('now'), revision: 5, lease: '0' } : undefined;
+  let reads = 0;
+  const readRange = async () => {
+    if (++reads === 4) throw new Error('lost');
+    return { keys: [{ key: Buffer.from('a'), value: Buffer.from('now'), revision: 5, lease: '0' }], hasMore: false };
   };
-  const { restore, request, calls } = stage(['a', 'b'], { read }, { withoutLease: true });
+  const { restore, request, calls } = stage(['a', 'b'], { readRange }, { withoutLease: true });
   await restore();
-  expect(reads).toEqual(['a', 'b', 'a']);
   expect(JSON.parse(readFileSync(request.replacedFile, 'utf8'))).toMatchObject({ key: btoa('a'), value: btoa('now') });
   await expect(restore()).rejects.toThrow('lost');
   expect(calls).toHaveLength(2);
 });
 
-it('has another member write only the keys that are left', async () => {
-  let failures = 0;
+it('counts keys as written whose answer was lost, and sends only the last page again', async () => {
+  const present: Replacement[] = [];
   const { restore, request, calls } = stage(
-    ['a', 'b', 'c'],
+    many(1002),
     {
-      async replace(key) {
-        if (`${key}` === 'b') return refuse(key);
-        if (`${key}` !== 'c' || failures++ > 0) return { written: true };
-        await new Promise(setImmediate);
-        throw new Error('lost');
+      readRange: async () => ({ keys: present, hasMore: false }),
+      async replace(writes) {
+        if (writes.length > 2) return writes.map(() => true);
+        if (present.length > 0) return [false, false];
+        present.push(...writes);
+        throw etcdFailure(14, 'etcdserver: request timed out');
       },
     },
     { withoutLease: true },
   );
   const { ask } = request;
-  request.ask = (work) => ask(work).catch(() => ask(work));
-  await expect(restore()).rejects.toMatchObject({ message: '2 keys of 3 are back.' });
-  expect(calls.map(([name]) => name)).toEqual(['a', 'b', 'c', 'c']);
+  request.ask = (work, change) => retryChange(() => ask(work), change ?? {});
+  expect(await restore()).toMatchObject({ summary: ['1002 keys of 1002 are back.'] });
+  expect(calls).toHaveLength(1004);
 });
 
 it.each([
-  [['a', 'b', 'c', 'd'], /\. No a\. No b\. No c\.$/, false],
-  [['a', 'ok'], /^Not written: a\. No a\.$/, true],
+  [['a', 'b', 'c', 'd'], /\. a: lease not found\. b: .*\. c: lease not found\.$/, false],
+  [['a', 'ok'], /^Not written: a\. a: lease not found\.$/, true],
 ])('gives three reasons at most for %j, and says whether something was changed', async (names, why, partial) => {
-  const { restore } = stage(names, { replace: async (key) => (`${key}` === 'ok' ? { written: true } : refuse(key)) });
+  const { restore } = stage(names, { replace: refuse });
   await expect(restore()).rejects.toMatchObject({ why: expect.stringMatching(why), partial });
 });
 
@@ -112,18 +121,18 @@ const many = (length: number) => Array.from({ length }, (_, index) => `key${inde
 
 it('says after an interruption how many keys are back', async () => {
   const stop = new AbortController();
-  const replace = async () => {
+  const replace: KeysClient['replace'] = async (writes) => {
     stop.abort();
-    return { written: true as const };
+    return writes.map(() => true);
   };
-  await expect(stage(many(40), { replace }).restore({ signal: stop.signal })).rejects.toMatchObject({
-    message: 'Interrupted. 32 keys of 40 are back.',
+  await expect(stage(many(1040), { replace }).restore({ signal: stop.signal })).rejects.toMatchObject({
+    message: 'Interrupted. 1000 keys of 1040 are back.',
     cause: expect.any(Error),
   });
 });
 
 it('shows the commands for 1000 keys at most', async () => {
-  const { plan } = await readKeysPlan(stage(many(1001)).request, signal);
+  const { plan } = await readKeysPlan(stage(many(1001)).request, { emit() {}, signal });
   expect(plan.actions[0]?.commands).toHaveLength(1000);
 });
 
@@ -139,6 +148,6 @@ it('warns of no owner for an object that does not come back', async () => {
     { keys: ['pod', 'text'], prefixes: [] },
   );
   const read = async (name: string) => ({ value: values[name] ?? Buffer.of(), lease: name === 'pod' ? '9' : '0' });
-  const { plan } = await readKeysPlan({ ...request, source: { ...request.source, read } }, signal);
+  const { plan } = await readKeysPlan({ ...request, source: { ...request.source, read } }, { emit() {}, signal });
   expect(plan.findings.map(({ id }) => id)).toEqual(['leases-ended']);
 });

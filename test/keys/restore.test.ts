@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { WizardError } from '../../src/base/errors.ts';
-import type { PresentKey } from '../../src/health/endpoint.ts';
 import { EndpointError } from '../../src/health/failure.ts';
+import type { PresentKey } from '../../src/health/key-client.ts';
 import type { Choice, KeysClient } from '../../src/keys/chosen.ts';
 import { formatObject, parseObject } from '../../src/keys/kubernetes.ts';
 import { restoreKeys } from '../../src/keys/restore.ts';
@@ -31,19 +31,23 @@ function clusterOf(values: Values, onWrite: (key: string, cluster: Map<string, P
   );
   const written: string[] = [];
   const client: KeysClient = {
-    read: async (key) => {
-      // Members answer in any order.
-      if (key.toString().endsWith('first')) await new Promise(setImmediate);
-      return present.get(key.toString());
-    },
+    read: async (key) => present.get(key.toString()),
+    readRange: async (from, end) => ({
+      keys: [...present]
+        .map(([name, found]) => ({ key: Buffer.from(name), ...found }))
+        .filter(({ key }) => key.compare(from) >= 0 && key.compare(end) < 0),
+      hasMore: false,
+    }),
     hasLease: async () => false,
-    replace: async (key, { value, lease }, revision) => {
-      const name = key.toString();
-      onWrite(name, present);
-      if ((present.get(name)?.revision ?? 0) !== revision) return { written: false, present: present.get(name) };
-      present.set(name, { value, lease, revision: 9 });
-      written.push(name);
-      return { written: true };
+    put: async (key) => onWrite(key.toString(), present),
+    replace: async (writes) => {
+      for (const { key } of writes) onWrite(key.toString(), present);
+      return writes.map(({ key, value, lease, revision }) => {
+        const name = key.toString();
+        if ((present.get(name)?.revision ?? 0) !== revision) return false;
+        present.set(name, { value, lease, revision: 9 });
+        return written.push(name) > 0;
+      });
     },
   };
   return { client, written, present };
@@ -123,15 +127,15 @@ describe('restoring keys', () => {
 
   it('goes on after an interruption', async () => {
     const stop = new AbortController();
-    const snapshot = Object.fromEntries(Array.from({ length: 100 }, (_, n) => [`k${n}`, 'x']));
+    const snapshot = Object.fromEntries(Array.from({ length: 1500 }, (_, n) => [`k${n}`, 'x']));
     const cluster = clusterOf({}, () => stop.abort());
     const { result } = await run(snapshot, cluster, { signal: stop.signal });
     expect(result).toMatchObject({ code: 'interrupted', next: expect.arrayContaining(['AGAIN']) });
     const before = cluster.written.length;
-    expect(before).toBeLessThan(100);
+    expect(before).toBeLessThan(1500);
     const next = await run(snapshot, cluster);
-    expect(next.result.summary).toEqual([`${100 - before} keys of ${100 - before} are back.`]);
-    expect(cluster.present.size).toBe(100);
+    expect(next.result.summary).toEqual([`${1500 - before} keys of ${1500 - before} are back.`]);
+    expect(cluster.present.size).toBe(1500);
     expect((await run(snapshot, cluster)).result.outcome).toBe('nothing-to-do');
   });
 });

@@ -27,8 +27,7 @@ describe.each(versions)('a snapshot of etcd %s', { timeout: 60_000 }, (version) 
       await file.close();
       return path;
     };
-    const put = (key: string, value: string) =>
-      client.replace(Buffer.from(key, 'latin1'), { value: Buffer.from(value), lease: '0' }, 0);
+    const put = (key: string, value: string) => client.put(Buffer.from(key, 'latin1'), value);
 
     beforeAll(async () => {
       cluster = await TestCluster.create(binary ?? '', 1);

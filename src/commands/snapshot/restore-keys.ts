@@ -49,9 +49,12 @@ export async function runRestoreKeys(
   if (!io.flags.json) io.err(t`Checking ${cleanLine(basename(file))}`);
   return withKeys(io, reference, file, options, async (request) => {
     if (options.dryRun) {
-      const { plan, written } = await readKeysPlan(request, io.signal);
+      const print = createEventPrinter(io);
+      // With --json the plan is the only document.
+      const emit = io.flags.json ? () => undefined : print;
+      const { plan, written } = await readKeysPlan(request, { emit, signal: io.signal });
       if (written.length === 0 && !io.flags.json) io.out(describeNothing(request));
-      else createEventPrinter(io)({ type: 'plan', plan });
+      else print({ type: 'plan', plan });
       return written.length === 0 ? EXIT.ok : EXIT.changes;
     }
     await runWithFrontend(io, request.cluster, (run) => restoreTracked(io, request, run));
@@ -108,7 +111,14 @@ async function withKeys<T>(
   };
   try {
     return await withSavedTarget(io, profile, reference, (target) =>
-      work({ source, cluster: profile.name, ask: (ask) => askCluster(target, ask), choice, replacedFile, commands }),
+      work({
+        source,
+        cluster: profile.name,
+        ask: (ask, change) => askCluster(target, ask, change),
+        choice,
+        replacedFile,
+        commands,
+      }),
     );
   } finally {
     await source.close();

@@ -12,7 +12,7 @@ import { formatTable } from '../../frontends/text.ts';
 import { askCluster } from '../../keys/ask-cluster.ts';
 import { type Comparison, compareKeys } from '../../keys/compare.ts';
 import { type Folder, type FolderEntry, listFolder } from '../../keys/folder.ts';
-import { formatKey, parseKey } from '../../keys/key-text.ts';
+import { abbreviateKey, formatKey, parseKey } from '../../keys/key-text.ts';
 import { openKeys } from '../../keys/open.ts';
 import type { KeySource } from '../../keys/snapshot-keys.ts';
 import { openProfile } from '../../profile/store.ts';
@@ -87,13 +87,13 @@ function formatFolder({ prefix, entries }: Folder, isCompared: boolean): string[
   const rows = entries
     .slice(0, MOST_ROWS)
     .map((entry) => [
-      formatKey(entry.name.slice(prefix.length)) || formatKey(entry.name),
+      abbreviateKey(entry.name.slice(prefix.length) || entry.name),
       entry.isFolder ? String(entry.keys) : '',
       formatBytes(entry.bytes),
       ...(isCompared ? [formatChanges(entry)] : []),
     ]);
   const head = [
-    prefix === '' ? t`name` : t`below ${formatKey(prefix)}`,
+    prefix === '' ? t`name` : t`below ${abbreviateKey(prefix)}`,
     t`keys`,
     t`size`,
     ...(isCompared ? [t`since then`] : []),
@@ -120,7 +120,7 @@ function formatComparison(
   const changed = names.filter((name) => changes.get(name) === 'changed');
   const list = (title: string, some: readonly string[]): string[] => [
     ...(some.length > 0 ? [title] : []),
-    ...some.slice(0, MOST_CHANGES).map((name) => `  ${formatKey(name)}`),
+    ...some.slice(0, MOST_CHANGES).map((name) => `  ${abbreviateKey(name)}`),
     ...(some.length > MOST_CHANGES ? [t`  and ${some.length - MOST_CHANGES} more; --json has them.`] : []),
   ];
   return [

@@ -23,14 +23,21 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
     let cluster: TestCluster;
     let client: EndpointClient;
     const put = (key: string, value: string | Buffer, lease = '0') =>
-      client.replace(Buffer.from(key, 'latin1'), { value: Buffer.from(value), lease }, 0);
+      client.put(Buffer.from(key, 'latin1'), value, lease);
     const read = async (key: string) => (await client.read(Buffer.from(key, 'latin1')))?.value.toString();
-    const restore = async (...words: string[]) => {
+    const restoreFrom = async (file: string, ...words: string[]) => {
       const { code, stdout, stderr } = await home.run([
-        ...['snapshot', 'restore-keys', './lab.yaml', SNAPSHOT, '--yes'],
+        ...['snapshot', 'restore-keys', './lab.yaml', file, '--yes'],
         ...words,
       ]);
       return { code, text: stdout + stderr };
+    };
+
+    const restore = (...words: string[]) => restoreFrom(SNAPSHOT, ...words);
+    const save = async (name: string) => {
+      const file = await open(join(home.path, name), 'w');
+      for await (const { bytes } of client.snapshot({ idleMs: 10_000 })) await file.write(bytes);
+      await file.close();
     };
 
     beforeAll(async () => {
@@ -47,9 +54,7 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
         '/registry/pods/default/web',
         storedObject({ kind: 'Pod', name: 'web', namespace: 'default', uid: 'p' }),
       );
-      const file = await open(join(home.path, SNAPSHOT), 'w');
-      for await (const { bytes } of client.snapshot({ idleMs: 10_000 })) await file.write(bytes);
-      await file.close();
+      await save(SNAPSHOT);
       await client.revokeLease(lease);
       for (const key of ['app/deleted', 'app/temporary', '/registry/pods/default/web']) await client.delete(key);
       await client.put('app/changed', 'second');
@@ -117,6 +122,59 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
       ]);
       expect(undone.code, undone.stderr).toBe(0);
       expect(await read('app/changed')).toBe('second');
+    });
+
+    it('come back by the thousand, between other keys and over much larger values, with progress', async () => {
+      const write = (names: string[], value: string) =>
+        client.replace(
+          names.map((name) => ({ key: Buffer.from(name), value: Buffer.from(value), lease: '0', revision: 0 })),
+        );
+      const numbers = Array.from({ length: 1000 }, (_, index) => index);
+      for (const folder of 'abc')
+        await write(
+          numbers.map((n) => `many/${folder}/${n}`),
+          'before',
+        );
+      await save('many.db');
+      await client.deleteAll('many/');
+      for (const suffix of ['-x', '-y'])
+        await write(
+          numbers.map((n) => `many/a/${n}${suffix}`),
+          'other',
+        );
+      await write(['many/a/999'], 'before');
+      for (const n of numbers.slice(0, 18)) await client.put(`many/b/${n}`, 'x'.repeat(1_000_000));
+      const { code, text } = await restoreFrom('./many.db', '--prefix', 'many/');
+      expect(code, text).toBe(0);
+      for (const line of ['2000 of 3000 keys compared', '2999 of 2999 keys written', 'present values of 18 keys'])
+        expect(text).toContain(line);
+      expect([await client.count('many/'), await read('many/b/7'), await read('many/a/7-x')]).toEqual([
+        5000,
+        'before',
+        'other',
+      ]);
+      await client.deleteAll('many/');
+    });
+
+    it('come back with the largest value that etcd takes, and a long name does not widen the list', async () => {
+      const key = `large/${'k'.repeat(20_000)}`;
+      let size = 1.5 * 2 ** 20 - key.length;
+      const isTaken = () =>
+        client.put(key, Buffer.alloc(size)).then(
+          () => true,
+          () => false,
+        );
+      while (!(await isTaken())) size -= 8;
+      // The id of a request is a varint, whose length differs between members.
+      await client.put(key, Buffer.alloc(size - 4));
+      await client.put('large/short', '');
+      await save('large.db');
+      await client.deleteAll('large/');
+      expect((await home.run(['snapshot', 'show', './large.db', 'large/'])).stdout.length).toBeLessThan(1000);
+      const { code, text } = await restoreFrom('./large.db', '--prefix', 'large/');
+      expect(code, text).toBe(0);
+      expect(await read(key)).toHaveLength(size - 4);
+      await client.deleteAll('large/');
     });
 
     it('come back without their lease if the user says so, also with users of etcd turned on', async () => {

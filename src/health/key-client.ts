@@ -1,0 +1,211 @@
+/** The calls of etcd's gRPC API for keys and leases. ./endpoint.ts adds those for the cluster. */
+
+import { t } from '../base/language.ts';
+import { toKeyRange } from '../etcd/key-range.ts';
+import { EndpointError } from './failure.ts';
+import { GrpcConnection } from './grpc.ts';
+import type { ExchangeLimits } from './grpc-request.ts';
+import { encodeMessage, Message } from './protobuf.ts';
+
+/** etcd takes values of 1.5 MB, unless its settings allow more. */
+const MAX_VALUE = { maxBytes: 1 << 24 };
+/** For a thousand keys or a megabyte at once, also on an SD card. */
+const BULK = { ...MAX_VALUE, timeoutMs: 20_000 };
+
+/** Without the value. */
+export interface KeyFacts {
+  key: Buffer;
+  /** How often it was written since it exists. */
+  version: number;
+  /** Of its last change. */
+  revision: number;
+}
+
+export interface PresentKey {
+  value: Buffer;
+  /** Of its last change. */
+  revision: number;
+  /** Decimal; "0" without one. */
+  lease: string;
+}
+
+/** A write that applies only while the key's last change is still `revision`; 0: while there is no such key. */
+export interface Replacement extends PresentKey {
+  key: Buffer;
+}
+
+type Fields = Parameters<typeof encodeMessage>[0];
+
+const parseKeyValue = (pair: Message): PresentKey => ({
+  value: pair.bytes(5),
+  revision: pair.number(3),
+  lease: pair.id(6),
+});
+
+/** etcd allows 128 operations (max-txn-ops) on each path through nested transactions, so two levels of 32 hold 1,024 keys. */
+const BRANCHES = 32;
+
+/** A TxnRequest with a transaction of its own for each key. @returns also the reader of its TxnResponse */
+function buildTransaction(writes: readonly Replacement[]): { request: Fields; read(answer: Message): boolean[] } {
+  const [only] = writes;
+  if (only && writes.length === 1) {
+    const { key, value, lease, revision } = only;
+    const compare = encodeMessage({ 1: 0n, 2: 2n, 3: key, 6: BigInt(revision) });
+    const put = encodeMessage({ 2: encodeMessage({ 1: key, 2: value, 3: BigInt(lease) }) });
+    return { request: { 1: compare, 2: put }, read: (answer) => [answer.number(2) === 1] };
+  }
+  const size = Math.ceil(writes.length / BRANCHES);
+  const branches = Array.from({ length: Math.ceil(writes.length / size) }, (_, index) =>
+    buildTransaction(writes.slice(index * size, (index + 1) * size)),
+  );
+  return {
+    request: { 2: branches.map(({ request }) => encodeMessage({ 4: encodeMessage(request) })) },
+    read(answer) {
+      const answers = answer.messages(3);
+      return branches.flatMap(({ read }, index) => read(new Message(answers[index]?.bytes(4) ?? Buffer.alloc(0))));
+    },
+  };
+}
+
+export class KeyClient extends GrpcConnection {
+  /** @param lease the key vanishes with it @throws EndpointError */
+  put(key: string | Buffer, value: string | Buffer, lease?: string): Promise<void> {
+    return this.request('KV/Put', { 1: key, 2: value, 3: lease === undefined ? undefined : BigInt(lease) });
+  }
+
+  /** @returns the lease's id; etcd revokes it by itself after `seconds` @throws EndpointError */
+  grantLease(seconds: number): Promise<string> {
+    return this.request('Lease/LeaseGrant', { 1: BigInt(seconds) }, (answer) => answer.id(2));
+  }
+
+  /** Deletes the lease and all its keys. Succeeds if it is gone already, so it is safe to repeat. @throws EndpointError */
+  async revokeLease(lease: string): Promise<void> {
+    await this.request('Lease/LeaseRevoke', { 1: BigInt(lease) }).catch((thrown: unknown) => {
+      if (!(thrown instanceof EndpointError && /lease not found/.test(thrown.message))) throw thrown;
+    });
+  }
+
+  /** A linearizable read: succeeds only if the member has a quorum. @throws EndpointError */
+  get(key: string): Promise<string | undefined> {
+    return this.request('KV/Range', { 1: key }, (answer) => answer.messages(2)[0]?.text(5));
+  }
+
+  /** The cluster's present revision, by a linearizable read. @throws EndpointError */
+  revision(): Promise<number> {
+    return this.request('KV/Range', { 1: '\0', 9: true }, (answer) => answer.messages(1)[0]?.number(3) ?? 0);
+  }
+
+  /** How many keys begin with the prefix ('' for all), by a linearizable read. @throws EndpointError */
+  count(prefix: string): Promise<number> {
+    const { key, end } = toKeyRange(prefix);
+    return this.request('KV/Range', { 1: key, 2: end, 9: true }, (answer) => answer.number(4));
+  }
+
+  /**
+   * Keys without their values, as this member has them.
+   * @param from the first one @param end the first one after them; default: none
+   * @returns `next`: where the following page begins
+   * @throws EndpointError
+   */
+  listKeys(
+    from: Buffer,
+    limit: number,
+    end: Buffer = Buffer.alloc(1),
+  ): Promise<{ keys: KeyFacts[]; revision: number; next: Buffer | undefined }> {
+    const read = (answer: Message) => {
+      const keys = answer
+        .messages(2)
+        .map((each) => ({ key: each.bytes(1), version: each.number(4), revision: each.number(3) }));
+      const last = keys.at(-1)?.key;
+      const next = answer.number(3) === 0 || last === undefined ? undefined : Buffer.concat([last, Buffer.alloc(1)]);
+      return { keys, revision: answer.messages(1)[0]?.number(3) ?? 0, next };
+    };
+    // Names may be as long as values.
+    return this.request('KV/Range', { 1: from, 2: end, 3: BigInt(limit), 7: true, 8: true }, read, MAX_VALUE);
+  }
+
+  /** The size of a key's value, as this member has it; 0 if it is gone. @throws EndpointError */
+  measure(key: Buffer): Promise<number> {
+    return this.request(
+      'KV/Range',
+      { 1: key, 7: true },
+      (answer) => answer.messages(2)[0]?.bytes(5).length ?? 0,
+      MAX_VALUE,
+    );
+  }
+
+  /** By a linearizable read. @returns undefined if there is no such key @throws EndpointError */
+  read(key: Buffer): Promise<PresentKey | undefined> {
+    return this.request('KV/Range', { 1: key }, (answer) => answer.messages(2).map(parseKeyValue)[0], MAX_VALUE);
+  }
+
+  /**
+   * Keys with their values, by a linearizable read.
+   * @param end the first key after them
+   * @returns `hasMore`: the limit has cut the range short
+   * @throws EndpointError
+   */
+  readRange(
+    from: Buffer,
+    end: Buffer,
+    limit: number,
+  ): Promise<{ keys: (PresentKey & { key: Buffer })[]; hasMore: boolean }> {
+    const read = (answer: Message) => ({
+      keys: answer.messages(2).map((pair) => ({ key: pair.bytes(1), ...parseKeyValue(pair) })),
+      hasMore: answer.number(3) !== 0,
+    });
+    return this.request('KV/Range', { 1: from, 2: end, 3: BigInt(limit) }, read, BULK);
+  }
+
+  /** Writes keys in one revision. Safe to repeat. @returns for each key whether it was written @throws EndpointError */
+  replace(writes: readonly Replacement[]): Promise<boolean[]> {
+    const { request, read } = buildTransaction(writes);
+    return this.request('KV/Txn', request, read, BULK);
+  }
+
+  /** @param lease decimal @throws EndpointError */
+  hasLease(lease: string): Promise<boolean> {
+    return this.request(
+      'Lease/LeaseTimeToLive',
+      { 1: BigInt(lease) },
+      (answer) => BigInt.asIntN(64, BigInt(answer.id(3))) > 0n,
+    );
+  }
+
+  /** Deletes one key. @returns how many were deleted @throws EndpointError */
+  delete(key: string): Promise<number> {
+    return this.request('KV/DeleteRange', { 1: key }, (answer) => answer.number(2));
+  }
+
+  /** Deletes all keys that begin with the prefix. @throws EndpointError */
+  deleteAll(prefix: string): Promise<void> {
+    const { key, end } = toKeyRange(prefix);
+    return this.request('KV/DeleteRange', { 1: key, 2: end });
+  }
+
+  protected async request(
+    method: string,
+    request: Fields,
+    read?: undefined,
+    limits?: Partial<ExchangeLimits>,
+  ): Promise<void>;
+  protected async request<T>(
+    method: string,
+    request: Fields,
+    read: (answer: Message) => T,
+    limits?: Partial<ExchangeLimits>,
+  ): Promise<T>;
+  protected async request<T>(
+    method: string,
+    request: Fields,
+    read?: (answer: Message) => T,
+    limits?: Partial<ExchangeLimits>,
+  ): Promise<T | undefined> {
+    const payload = await this.call(`/etcdserverpb.${method}`, encodeMessage(request), limits);
+    try {
+      return read?.(new Message(payload));
+    } catch (error) {
+      throw new EndpointError('http', 'not-etcd', t`${this.host} answers gRPC, but not as etcd does`, undefined, error);
+    }
+  }
+}
