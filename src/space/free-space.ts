@@ -4,6 +4,8 @@
 import { WizardError } from '../base/errors.ts';
 import { formatBytes } from '../base/format.ts';
 import { t } from '../base/language.ts';
+import { pause } from '../base/parallel.ts';
+import { findKnownFaults } from '../etcd/known-faults.ts';
 import { changeCluster, transferLeadership, UnknownOutcomeError } from '../health/change.ts';
 import type { EndpointClient } from '../health/endpoint.ts';
 import { EndpointError } from '../health/failure.ts';
@@ -12,14 +14,17 @@ import { askWithQuorum, type ClusterTarget, sampleCluster, waitForQuorum } from 
 import type { Emit } from '../plan/events.ts';
 import type { Interaction } from '../plan/interaction.ts';
 import type { Action, Plan } from '../plan/types.ts';
+import { describeShortage, getNeededBytes } from './disk.ts';
 import { performAction } from './perform.ts';
-import { chooseRevision, mayPay, planSpace, type SpaceInput } from './plan.ts';
+import { chooseRevision, hasNoSpace, mayPay, planSpace, type SpaceInput } from './plan.ts';
 
 export interface SpaceTarget extends ClusterTarget {
   /** The cluster's name, or its first endpoint. */
   cluster: string;
   /** This command, and others for the same cluster. */
   commands: SpaceInput['commands'] & { again: string };
+  /** Of a member's data directory; undefined if its host cannot be asked. */
+  readFreeBytes?(member: string): Promise<number | undefined>;
 }
 
 export interface SpaceRun {
@@ -39,6 +44,13 @@ const LEASE_SECONDS = 5;
 /** After a defragmentation a member applies what was written meanwhile. */
 const RETURN_MS = 10 * 60_000;
 
+/** No member has this id: etcd derives ids from a hash. */
+const NO_MEMBER = '1';
+/** etcd commits its database every 100 ms. */
+const COMMIT_MS = 300;
+
+const isDefragmentation = ({ id }: Action): boolean => id.startsWith('defragment:');
+
 /** @throws WizardError `quorum` without any member that answers */
 export async function readSpacePlan(
   target: SpaceTarget,
@@ -50,11 +62,17 @@ export async function readSpacePlan(
     return sampleCluster(target);
   });
   try {
-    return await askWithQuorum(target, async (client) => {
+    const { input, revision, isCompacted } = await askWithQuorum(target, async (client) => {
       const input = { ...target, health, revision: await client.revision() };
       const revision = chooseRevision(input);
-      return { plan: planSpace(input, await client.isCompacted(revision)), revision };
+      return { input, revision, isCompacted: await client.isCompacted(revision) };
     });
+    // Hosts are only contacted if there is something to defragment.
+    const draft = planSpace(input, isCompacted);
+    const hosts = draft.actions.filter(isDefragmentation).map(({ host }) => host);
+    if (hosts.length === 0) return { plan: draft, revision };
+    const free = await Promise.all(hosts.map(async (host) => [host, await target.readFreeBytes?.(host)] as const));
+    return { plan: planSpace({ ...input, freeBytes: new Map(free) }, isCompacted), revision };
   } catch (thrown) {
     if (!(thrown instanceof EndpointError)) throw thrown;
     throw new WizardError('quorum', t`${target.cluster} has no quorum: ${health.quorum}.`, {
@@ -114,7 +132,7 @@ class SpaceWork {
       await performAction(compaction, this.#run, () =>
         this.#change(compaction.host, (client) => this.#compact(client)),
       );
-    const waiting = actions.filter(({ id }) => id.startsWith('defragment:'));
+    const waiting = actions.filter(isDefragmentation);
     while (waiting.length > 0) {
       const { leader } = await this.#awaitMembers(ELECTION_MS);
       // Leadership may move while this runs.
@@ -136,6 +154,7 @@ class SpaceWork {
       const health = await this.#awaitMembers(ELECTION_MS);
       const member = health.members.find(({ name }) => name === host);
       if (member === undefined || !mayPay(health, member)) return t`too little would become free`;
+      await this.#assertDiskSpace(member, health);
       if (health.leader === host) await this.#handOver(member, health);
       await this.#awaitMembers(ELECTION_MS);
       await this.#rewrite(member);
@@ -146,8 +165,38 @@ class SpaceWork {
     });
   }
 
+  /** @throws WizardError `remote` */
+  async #assertDiskSpace(member: MemberHealth, health: ClusterHealth): Promise<void> {
+    const free = await this.#target.readFreeBytes?.(member.name);
+    if (free === undefined || free >= getNeededBytes(member)) return;
+    const recounted = hasNoSpace(health) ? await this.#recount(member) : member;
+    if (free >= getNeededBytes(recounted)) return;
+    const { what, why, remedy } = describeShortage(recounted, free);
+    const next = [...remedy, t`Then run this again:`, this.#target.commands.again];
+    throw new WizardError('remote', what, { host: member.name, partial: true, why, next });
+  }
+
+  /**
+   * etcd 3.4 counts compacted pages as free only two commits later, and a full database takes no writes. Alarms are stored in it, too, so
+   * a second NOSPACE that is raised and cleared has that effect and no other.
+   */
+  async #recount(member: MemberHealth): Promise<MemberHealth> {
+    await this.#change(member.name, async (client) => {
+      await client.raiseNoSpace(NO_MEMBER);
+      await pause(COMMIT_MS);
+      await client.clearNoSpace(NO_MEMBER);
+      await pause(COMMIT_MS);
+    });
+    const { members } = await this.#awaitMembers(ELECTION_MS);
+    return members.find(({ name }) => name === member.name) ?? member;
+  }
+
   /** A member whose answer was lost carries on, and serves again when it is done. Its size then shows the result. */
-  async #rewrite({ name, sample: { dbBytes: before = 0 } }: MemberHealth): Promise<void> {
+  async #rewrite(member: MemberHealth): Promise<void> {
+    const {
+      name,
+      sample: { dbBytes: before = 0 },
+    } = member;
     let sent = 0;
     const rewrite = async (client: EndpointClient) => {
       if (sent > 0 && (await client.status()).dbBytes < before) return;
@@ -156,7 +205,25 @@ class SpaceWork {
       sent += 1;
       await client.defragment();
     };
-    await this.#change(name, rewrite, RETURN_MS);
+    await this.#change(name, rewrite, RETURN_MS).catch((thrown: unknown) => {
+      throw /no space left|quota exceeded/i.test(String(thrown)) ? this.#createDiskError(member, thrown) : thrown;
+    });
+  }
+
+  #createDiskError(member: MemberHealth, cause: unknown): WizardError {
+    const { name, sample } = member;
+    const mayCrash = findKnownFaults(sample.version ?? '').some(({ id }) => id === 'failed-defragmentation');
+    const restart = t`Restart etcd on ${name} now: this release crashes at the next write. The restart also deletes the temporary file (member/snap/db.tmp.*).`;
+    return new WizardError('remote', t`${name} ran out of disk space while defragmenting. Its data is unchanged.`, {
+      host: name,
+      partial: true,
+      next: [
+        ...(mayCrash ? [restart] : []),
+        t`Make sure that ${formatBytes(getNeededBytes(member))} is free in its data directory, and only then run this again:`,
+        this.#target.commands.again,
+      ],
+      cause,
+    });
   }
 
   /** Leases are renewed by the leader only: those of Patroni would end while it does not answer. */

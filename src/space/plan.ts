@@ -10,6 +10,7 @@ import { listWaitReasons } from '../health/wait.ts';
 import { planAction } from '../plan/action.ts';
 import { type Findings, flattenFindings, stop, warn } from '../plan/finding.ts';
 import type { Plan } from '../plan/types.ts';
+import { checkDiskSpace } from './disk.ts';
 
 /**
  * Changes whose former values stay. Kubernetes' API servers continue watches and long lists at a revision of some minutes ago; without
@@ -23,11 +24,13 @@ export interface SpaceInput {
   health: ClusterHealth;
   /** The present revision. */
   revision: number;
+  /** In the data directories, by member. Absent: the hosts have not been asked yet. */
+  freeBytes?: ReadonlyMap<string, number | undefined>;
   /** Looks at the cluster again, and at what fills it. */
   commands: { health: string; usage: string };
 }
 
-const hasNoSpace = ({ members }: ClusterHealth): boolean =>
+export const hasNoSpace = ({ members }: ClusterHealth): boolean =>
   members.some(({ sample }) => sample.alarms.includes('NOSPACE'));
 
 /**
@@ -70,7 +73,12 @@ export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
     },
   };
   if (swollen.length === 0 && !isFull) return { ...base, findings: [], actions: [] };
-  const findings = flattenFindings([findObstacles(input), warnOfFaults(swollen), warnOfOutage(health, swollen)]);
+  const findings = flattenFindings([
+    findObstacles(input),
+    input.freeBytes && checkDiskSpace(swollen, input.freeBytes, compacts || isFull),
+    warnOfFaults(swollen),
+    warnOfOutage(health, swollen),
+  ]);
   if (findings.some(({ severity }) => severity === 'stop')) return { ...base, findings, actions: [] };
   const place = health.leader ?? members[0]?.name ?? '';
   return {

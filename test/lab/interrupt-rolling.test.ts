@@ -92,6 +92,7 @@ describe('rolling change that is interrupted', () => {
       expect(killed.sent, killed.stdout).toBe(true);
       const done = await lab.run(['defrag', profile, '--yes']);
       expect(done, done.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('etcd takes writes again.') });
+      expect(done.stdout + done.stderr).not.toContain('disk space');
       const countWritten = async () => (await askEtcd(lab, 'get', 'write/', '--prefix', '--keys-only')).length;
       await expect.poll(countWritten, { timeout: 30_000 }).toBeGreaterThan(50);
       return done;

@@ -41,6 +41,16 @@ it('reads the size back instead of repeating a defragmentation whose answer was 
   expect({ sent, ...result }).toMatchObject({ sent: 1, summary: ['m1: 1.0 GiB before, 1 MiB now.'] });
 });
 
+it('advises a restart after the disk filled up, and does not try again', async () => {
+  let sent = 0;
+  const defragment = () => `write db.tmp.${++sent}: no space left on device`;
+  await expect(free({ defragment })).rejects.toMatchObject({
+    message: 'm1 ran out of disk space while defragmenting. Its data is unchanged.',
+    next: [expect.stringContaining('Restart etcd on m1 now'), expect.stringContaining('65 MiB is free'), 'AGAIN'],
+  });
+  expect(sent).toBe(1);
+});
+
 it('reports a cluster that loses its quorum while the plan is made', async () => {
   await expect(free({ range: (request) => (request.number(9) === 1 ? 'no leader' : {}) })).rejects.toMatchObject({
     code: 'quorum',

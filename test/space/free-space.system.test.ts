@@ -69,6 +69,12 @@ describe.each(versions)('a full cluster of etcd %s', { timeout: 120_000 }, (vers
       await waitForQuorum(target(), { signal, timeoutMs: 30_000, emit: () => undefined });
     });
 
+    it('is not defragmented where the disk has too little space', async () => {
+      const { result, events } = await run(target({ readFreeBytes: async () => 60 * 2 ** 20 }));
+      expect(result.message).toMatch(/^m\d has 60 MiB of free disk space, and defragmenting it needs 6[4-6] MiB/);
+      expect(events.filter(({ type }) => type === 'defragmented')).toEqual([]);
+    });
+
     it('is still full after an interrupted run, and back after the next, without a lost write', async () => {
       const cut = await run(target(), 1);
       expect(cut.result).toMatchObject({ code: 'interrupted', next: expect.arrayContaining(['AGAIN']) });

@@ -70,6 +70,14 @@ describe('the plan to free space', () => {
     expect(plan({}, ['m1']).findings).toBe('warn defragmentation-outage m1');
   });
 
+  it.each([
+    ['stops', true, 'stop disk-space m2; note disk-space-unknown m1'],
+    ['only warns while a compaction may lower the need', false, 'warn disk-space m2; note disk-space-unknown m1'],
+  ])('with too little disk space %s', (_, isCompacted, findings) => {
+    const freeBytes = new Map(Object.entries({ m2: 0.25 * GB, m3: 0.3 * GB }));
+    expect(brief(planSpace({ ...inputOf({}), freeBytes }, isCompacted).findings)).toBe(findings);
+  });
+
   it('keeps some history for watches, unless the database is full', () => {
     expect([chooseRevision(inputOf({})), chooseRevision(inputOf(FULL))]).toEqual([40_000, 50_000]);
   });

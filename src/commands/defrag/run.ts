@@ -1,6 +1,7 @@
 /** `defrag`: gives unused space of the database back, or shows what fills it. */
-import { EXIT } from '../../base/errors.ts';
+import { EXIT, WizardError } from '../../base/errors.ts';
 import { quoteAll } from '../../base/quote.ts';
+import { getLayout } from '../../etcd/layout.ts';
 import { createEventPrinter } from '../../frontends/event-printer.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { runWithFrontend } from '../../frontends/run.ts';
@@ -8,9 +9,10 @@ import type { RunEnd } from '../../frontends/run-types.ts';
 import { readTarget, type TargetFlags } from '../../health/target.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import { openProfile } from '../../profile/store.ts';
+import { readFreeBytes } from '../../space/disk.ts';
 import { describeNothing, freeSpace, readSpacePlan, type SpaceTarget } from '../../space/free-space.ts';
 import { withAllMembers } from '../../space/members.ts';
-import { ClusterState } from '../../state/cluster.ts';
+import type { ClusterState } from '../../state/cluster.ts';
 import { chooseProfile } from '../shared/choose-profile.ts';
 import { withSavedTarget } from '../shared/saved-target.ts';
 
@@ -62,12 +64,19 @@ async function withTarget<T>(
     return work(await withAllMembers({ cluster: members[0]?.name ?? 'etcd', members, credentials, commands }));
   }
   const { profile } = await openProfile(io, name);
-  return withSavedTarget(io, profile, name, async (target) =>
-    work(
-      await withAllMembers({ ...target, commands: buildCommands([name]) }),
-      new ClusterState(io.paths.state, profile.name),
-    ),
-  );
+  return withSavedTarget(io, profile, name, async (target, tunnels) => {
+    const readFree = async (member: string) => {
+      if (!profile.hosts.some((host) => host.name === member)) return undefined;
+      try {
+        return await readFreeBytes(await tunnels.open(member), getLayout(profile, { name: member }).dataDir, io.signal);
+      } catch (thrown) {
+        // The plan says that it was not checked: nothing else here needs SSH.
+        if (thrown instanceof WizardError && !io.signal.aborted) return undefined;
+        throw thrown;
+      }
+    };
+    return work(await withAllMembers({ ...target, commands: buildCommands([name]), readFreeBytes: readFree }));
+  });
 }
 
 const buildCommands = (cluster: readonly string[]): SpaceTarget['commands'] => ({

@@ -17,20 +17,23 @@ export async function withSavedTarget<T>(
   io: CommandIo,
   profile: Profile,
   reference: string,
-  work: (target: NamedTarget) => Promise<T>,
+  work: (target: NamedTarget, tunnels: SshTunnels) => Promise<T>,
 ): Promise<T> {
   const access = await requireMemberAccess(profile, new ClusterState(io.paths.state, profile.name));
   const tunnels = new SshTunnels(io, profile);
   try {
     const members = listMembers(profile);
-    return await work({
-      cluster: profile.name,
-      members,
-      ...access,
-      dialers: new Map(members.map((member) => [member.name, tunnels.dialer(member)])),
-      quotaBytes: getQuota(profile.etcd.extraArgs),
-      commands: { health: quoteAll(['etcd-wizard', 'health', reference]) },
-    });
+    return await work(
+      {
+        cluster: profile.name,
+        members,
+        ...access,
+        dialers: new Map(members.map((member) => [member.name, tunnels.dialer(member)])),
+        quotaBytes: getQuota(profile.etcd.extraArgs),
+        commands: { health: quoteAll(['etcd-wizard', 'health', reference]) },
+      },
+      tunnels,
+    );
   } finally {
     await tunnels.close();
   }
