@@ -111,7 +111,7 @@ function WayForm({ name, way, onDone, onBack }: WayFormProps): ReactNode {
     <Frame
       title={line(bold(name), dim(`   ${way.title}`))}
       body={[form.lines, BLANK, paragraph(way.about, columns - 2, { indent: 1, role: 'dim' })]}
-      about={t`What is secret, such as a password or token, is asked for next. It lies on the hosts only, where root alone can read it.`}
+      about={t`The password or token is asked for next. Only root can read it on the hosts, and only you on this computer.`}
     />
   );
 }

@@ -49,6 +49,7 @@ export interface ControllerState {
 export type OperationKind =
   | 'replay'
   | 'revocation'
+  | 'alerts'
   | 'renewal'
   | 'restart'
   | 'drill'

@@ -73,7 +73,7 @@ export const checkHostNotices: Check = (cluster) => {
   if (!knowsSecret(cluster))
     return warn('notify-secret-missing', hosts, {
       what: t`The hosts cannot write to ${notify.to}: none of them has its password or token.`,
-      why: t`It is kept on the hosts alone, and not in the profile.`,
+      why: t`It is not in the profile, and this computer has no copy.`,
       remedy: [t`To give it to them:`, `etcd-wizard notify ${profileArg}`],
     });
   const failures = hosts.flatMap(({ name, facts }) => {

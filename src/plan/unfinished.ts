@@ -14,6 +14,7 @@ const DESCRIPTIONS: Record<OperationKind, (operation: UnfinishedOperation) => st
   replay: () => t`Applying the profile has not finished.`,
   revocation: ({ decided }) =>
     t`Revoking the certificates of ${decided.client} has not finished: some members may still accept them.`,
+  alerts: () => t`Changing the alert settings has not finished.`,
   renewal: () => t`Renewing the certificates has not finished.`,
   restart: () => t`The rolling restart has not finished.`,
   drill: () => t`The drill has not finished.`,

@@ -11,6 +11,7 @@ type Run = Pick<ConvergeOptions, 'operation' | 'state' | 'now' | 'profileName' |
 const FINISHED_BY_REPLAY: readonly OperationKind[] = [
   'replay',
   'revocation',
+  'alerts',
   'release',
   'addresses',
   'restart',

@@ -195,7 +195,7 @@ const getOperationsSchema = (cluster: string) => {
   } satisfies Fields<UnfinishedOperation>);
   // Their commands may name files of the first computer, and a replay finishes them as well.
   const replayed = entry.extend({
-    kind: z.enum(['replay', 'revocation', 'release']),
+    kind: z.enum(['replay', 'revocation', 'alerts', 'release']),
     command: z.string().transform(() => quoteAll(['etcd-wizard', 'replay', cluster])),
   });
   // These leave nothing half done that another computer would have to know of.

@@ -57,6 +57,7 @@ export async function buildRequest(
   const request: OperationRequest = {
     profile: { ...loaded, profile },
     profileName: reference,
+    operation: { allowed: {}, journal: { kind: 'alerts' } },
     ...(loaded.stored && { edit: { apply, when: 'planned' } }),
   };
   const { notify } = profile;

@@ -50,6 +50,9 @@ export async function convergeOverSsh(
   const profile = withSigningCa(request.profile.profile, await state.cas.rotation());
   const { copies } = profile.snapshots ?? {};
   const copySecrets = copies && (request.copySecrets ?? (await state.copies.read()));
+  // Some hosts may still have the secret that an interrupted `notify` was to replace.
+  const continuesAlerts = (await state.operations.read()).some(({ kind }) => kind === 'alerts');
+  const notifySecret = request.notifySecret ?? (continuesAlerts ? await state.notifySecret.read(profile) : undefined);
   const archives =
     profile.etcd.archives.length > 0
       ? (await import('../../replay/archive/source.ts')).createArchiveSource({
@@ -70,6 +73,7 @@ export async function convergeOverSsh(
     state,
     ...run,
     ...(archives && { archives }),
+    ...(notifySecret !== undefined && { notifySecret }),
     ...(copySecrets && { copySecrets: pickCopySecrets(copies.to, copySecrets) }),
     waitsForCertificates: io.interactive && !io.flags.json,
     connect: () =>

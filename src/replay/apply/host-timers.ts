@@ -133,7 +133,7 @@ async function findOnHosts<T>(
   return undefined;
 }
 
-/** @throws WizardError if no host has one that fits the service */
+/** From a host, else this computer's copy. @throws WizardError if none fits the service */
 async function findNotifySecret(context: ApplyContext, host: string): Promise<string> {
   const { profile, signal } = context;
   const { notify } = profile;
@@ -150,7 +150,8 @@ async function findNotifySecret(context: ApplyContext, host: string): Promise<st
     registerSecret(secret);
     return code === 0 && isValidSecret(notify, secret) ? secret : undefined;
   });
-  if (found !== undefined) return found;
+  const secret = found ?? (await context.state.notifySecret.read(profile));
+  if (secret !== undefined && isValidSecret(notify, secret)) return secret;
   throw new WizardError('state', t`No host has a valid password or token for ${notify.to}.`, {
     next: [t`To give it to them:`, `etcd-wizard notify ${profile.name}`],
   });
