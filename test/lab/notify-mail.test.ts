@@ -86,4 +86,12 @@ describe('notify by e-mail', () => {
     expect(subject).toBe('homelab: pi1 can write to you.');
     expect(head).toMatch(/^From: hosts@mail\.lan$/m);
   }, 120_000);
+
+  it('notices without a mail that the password has changed', async () => {
+    const check = () => lab.host(0).sh('cd /etc/etcd-wizard/notify; ./watch.sh first; cat last');
+    expect(await check()).toMatch(/^ok /);
+    await lab.host(1).sh('echo another | saslpasswd2 -p -u mail.lan hosts');
+    expect(await check()).toMatch(/^failed .*Login denied/);
+    expect(await lab.host(1).read('/var/mail/pi')).toBe('');
+  });
 });
