@@ -5,8 +5,8 @@ import { registerSecret } from '../base/secrets/known.ts';
 import { COPIES, COPY_SECRETS, type CopySecrets } from '../etcd/host-timers.ts';
 import type { Transport } from './transport.ts';
 
-/** Root reads these files on other hosts, so what a host returns is checked like a packed cluster. */
-const FORMS: Record<keyof CopySecrets, RegExp> = {
+/** Root reads these files on every host, so they are checked when they come from another host or from a pack. */
+export const COPY_SECRET_FORMS: Record<keyof CopySecrets, RegExp> = {
   password: /^[^\0\n]{1,4096}\n?$/,
   'ssh-key': /^-----BEGIN OPENSSH PRIVATE KEY-----\n[A-Za-z0-9+/=\n]{1,8000}-----END OPENSSH PRIVATE KEY-----\n$/,
   known_hosts: /^(?:[\w.:,[\]-]{1,300} [\w@.-]{1,60} [A-Za-z0-9+/=]{1,3000}\n){1,20}$/,
@@ -29,7 +29,7 @@ export async function readCopySecrets(
     if (code !== 0) continue;
     const text = stdout.toString();
     registerSecret(name === 's3' ? text.split('\n')[1] : text);
-    if (FORMS[name].test(text)) secrets[name] = text;
+    if (COPY_SECRET_FORMS[name].test(text)) secrets[name] = text;
   }
   return secrets.password === undefined ? undefined : secrets;
 }

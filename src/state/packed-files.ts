@@ -12,6 +12,7 @@ import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quote, quoteAll } from '../base/quote.ts';
 import { isWindows } from '../base/system.ts';
+import { COPY_SECRET_FORMS } from '../hosts/copy-secrets.ts';
 import { inspectCertificates } from '../pki/certificate.ts';
 import { readPkiFile } from '../pki/pki-file.ts';
 import type { LeafSpec } from '../pki/types.ts';
@@ -50,11 +51,6 @@ const shown = z.string().transform(cleanLine);
 const word = z.string().regex(/^[\w*@+][\w*@+.:=,%/~-]{0,300}$/);
 const name = z.string().regex(/^[\w*@+][\w*@+.:=-]{0,253}$/);
 const password = z.string().regex(/^[\x21-\x7e]{1,300}\n?$/);
-const s3Key = z.string().regex(/^[\x21-\x7e]{1,300}\n[\x21-\x7e]{1,300}\n$/);
-const knownHosts = z.string().regex(/^(?:[\w.:,[\]-]{1,300} [\w@.-]{1,60} [A-Za-z0-9+/=]{1,3000}\n){1,20}$/);
-const sshKey = z
-  .string()
-  .regex(/^-----BEGIN OPENSSH PRIVATE KEY-----\n[A-Za-z0-9+/=\n]{1,8000}-----END OPENSSH PRIVATE KEY-----\n$/);
 const base64 = z.string().regex(/^[A-Za-z0-9+/=]+$/);
 const serial = z.string().regex(/^[0-9A-F]{1,64}$/);
 const isSet = z.literal(true).optional();
@@ -272,11 +268,10 @@ const TRAVELLING: readonly (readonly [RegExp, Read])[] = [
   [/^requests\/(?:done\/\w[\w.:-]*\/)?[^./\\\p{C}][^/\\\p{C}]{0,200}$/u, readResponse],
   [/^(?:former-ca\/\w+\/|next-)?(?:peer-)?ca-key\.pem$/, KEY],
   [/^(?:peer-)?ca-chain\.pem$/, CERTIFICATES],
-  // What opens the copies of snapshots; a host reads them as root.
-  [/^copies\/password$/, (bytes) => password.parse(bytes.toString())],
-  [/^copies\/s3$/, (bytes) => s3Key.parse(bytes.toString())],
-  [/^copies\/known_hosts$/, (bytes) => knownHosts.parse(bytes.toString())],
-  [/^copies\/ssh-key$/, (bytes) => sshKey.parse(bytes.toString())],
+  ...Object.entries(COPY_SECRET_FORMS).map(([file, form]): [RegExp, Read] => [
+    new RegExp(`^copies/${file}$`),
+    (bytes) => z.string().regex(form).parse(bytes.toString()),
+  ]),
   [/^notify-secret\.json$/, json(() => z.object({ to: text, secret: text.max(4096) }))],
   [/^vault-ca\.pem$/, CERTIFICATES],
   [/^former-ca\/\w+\/(?:peer-)?ca\.pem$/, CERTIFICATES],

@@ -95,7 +95,7 @@ describe('a packed cluster', () => {
   const SSH_KEY = '-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl\n-----END OPENSSH PRIVATE KEY-----\n';
   it.each([
     ['clients/root.password', 'Quitte-7\n'],
-    ['copies/password', 'Quitte-7\n'],
+    ['copies/password', 'Quitte 7 für Äpfel\n'],
     ['copies/s3', 'AKIA1\nQuitte-7\n'],
     ['copies/known_hosts', '[nas.home]:22 ssh-ed25519 AAAA\n'],
     ['copies/ssh-key', SSH_KEY],
