@@ -8,11 +8,12 @@ import { ROOT_ONLY } from './programs.ts';
 
 /**
  * `mount_image` sets `tools` to the programs in the image of the member's static pod. The container runtime resolves its name: its folders
- * also hold the files of every other container. A host without a manifest uses the newest official image that it has.
+ * also hold the files of every other container. A host without a manifest uses `$profile_image`, else the newest official image that it has.
  */
 const IMAGE = `
 mount_image() {
   image=$(sed -n 's/^[ -]*image: *"\\{0,1\\}\\([a-z0-9][A-Za-z0-9._:/@-]*\\).*/\\1/p' /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd-wizard/etcd.yaml 2>/dev/null | head -n 1)
+  image=\${image:-\${profile_image-}}
   if images=$(ctr -n k8s.io images list -q 2>/dev/null); then
     # containerd knows an image with a digest by that digest alone.
     case $image in *:*@*) image=\${image%:*@*}@\${image##*@} ;; esac

@@ -1,6 +1,7 @@
 /** A restore as a run makes it. */
 
 import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
 import { getLayout } from '../../etcd/layout.ts';
 import { PLACE_DATA, RESTORE_DATA } from '../../hosts/scripts/snapshot-restore.ts';
 import type { RestoreRecord, RevokedCertificate } from '../../plan/controller-state.ts';
@@ -91,7 +92,8 @@ async function restoreData(
   };
   const { init } = getTransport(context, host);
   const { dataDir } = getLayout(context.profile, { name: host, init });
-  await runScript(context, host, RESTORE_DATA, {
+  const { image = '' } = context.profile.etcd;
+  await runScript(context, host, `profile_image=${quote(image)}\n${RESTORE_DATA}`, {
     args: [folder, token, checksum, String(Math.ceil(bytes / 1024)), dataDir, ...flags],
     input: () => readFileParts(path, report),
     timeoutMs: RESTORE_MS,
