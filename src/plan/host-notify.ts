@@ -12,7 +12,7 @@ import { warn } from './finding.ts';
 import { isTimerOff, planTimerEnd } from './host-timers.ts';
 import type { Check } from './preflight/check.ts';
 import { findSilence } from './silence.ts';
-import { isSetUp, readLastResult } from './timer-result.ts';
+import { explainUpdate, isSetUp, readLastResult } from './timer-result.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
@@ -46,7 +46,10 @@ export function planHostNotices(cluster: ClusterView, view: HostView): Action[] 
   if (stale.length === 0 && isSetUp(last) && hasSecret && !isTimerOff(facts, NOTIFY)) return [];
   return planAction('host-notify', name, {
     title: t`have the host watch the others, and write to ${profile.notify.to} when the cluster needs help`,
-    why: last?.state === 'unready' ? t`The last attempt failed. ${last.text}` : t`The profile asks for it (notify).`,
+    why:
+      last?.state === 'unready'
+        ? t`The last attempt failed. ${last.text}`
+        : (explainUpdate(stale, last) ?? t`The profile asks for it (notify).`),
     commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
     files: wanted.files,
     start: wanted.start,

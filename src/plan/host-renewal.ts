@@ -10,7 +10,7 @@ import { warn } from './finding.ts';
 import { isTimerOff, planTimerEnd } from './host-timers.ts';
 import type { Check } from './preflight/check.ts';
 import { findRenewalFailure } from './renewal-failure.ts';
-import { readLastResult } from './timer-result.ts';
+import { explainUpdate, readLastResult } from './timer-result.ts';
 import type { Action } from './types.ts';
 import { type ClusterView, type HostView, inspectFile } from './view.ts';
 
@@ -44,7 +44,8 @@ export function planHostRenewal({ input }: ClusterView, view: HostView): Action[
     title: t`have the host renew its certificates by itself, with its own login for Vault`,
     why: isRefused
       ? t`Vault refused the login that is there.`
-      : t`The profile asks for it (ca.vault.renewOnHosts). The login may sign for this host alone; only root can read it there.`,
+      : (explainUpdate(stale, last) ??
+        t`The profile asks for it (ca.vault.renewOnHosts). The login may sign for this host alone; only root can read it there.`),
     commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
     files: wanted.files,
     start: wanted.start,

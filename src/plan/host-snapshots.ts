@@ -14,7 +14,7 @@ import { explainMissingCopies, knowsCopySecrets } from './host-copies.ts';
 import { isTimerOff, planTimerEnd } from './host-timers.ts';
 import type { Check } from './preflight/check.ts';
 import { findSnapshotFailure } from './snapshot-failure.ts';
-import { isSetUp, readLastResult } from './timer-result.ts';
+import { explainUpdate, isSetUp, readLastResult } from './timer-result.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
@@ -51,7 +51,7 @@ export function planHostSnapshots(cluster: ClusterView, view: HostView): Action[
       last?.state === 'unready'
         ? t`The last attempt failed. ${last.text}`
         : stale.length > 0 || !isSetUp(last)
-          ? t`The profile asks for it (snapshots).`
+          ? (explainUpdate(stale, last) ?? t`The profile asks for it (snapshots).`)
           : (copies ?? t`Its timer does not start at boot.`),
     commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
     files: wanted.files,

@@ -1,4 +1,6 @@
 /** What the last run of a timer on a host reported. Light: the health pane loads it. */
+import { t } from '../base/language.ts';
+
 interface Result {
   state: string;
   /** Epoch milliseconds by the host's clock. */
@@ -15,3 +17,9 @@ export function readLastResult(content = ''): Result | undefined {
 /** A first run has succeeded. Else the next plan sets the timer up again. */
 export const isSetUp = (last: ReturnType<typeof readLastResult>): boolean =>
   last !== undefined && last.state !== 'unready';
+
+/** @param stale the timer's files that differ on the host @returns why a working timer is set up again, if only its scripts differ */
+export const explainUpdate = (stale: readonly { path: string }[], last: Result | undefined): string | undefined =>
+  isSetUp(last) && stale.length > 0 && stale.every(({ path }) => path.endsWith('.sh'))
+    ? t`The script on the host is from another version of etcd-wizard, or was edited.`
+    : undefined;
