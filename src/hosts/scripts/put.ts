@@ -35,7 +35,7 @@ started $$
 me=.etcd-wizard.$$.$ticks
 
 step() { printf '%s\\n' "@ $1" >&2; }
-staged=
+staged= created=
 cleanup() {
   set -f; IFS=$NL
   [ -z "$staged" ] || rm -rf -- $staged
@@ -44,6 +44,9 @@ cleanup() {
 fail() {
   printf '%s\\n' "@! $1" >&2
   cleanup
+  # Folders that this run created go again, unless they have content by now.
+  set -- $created; created=
+  for each; do (enter "\${each%/*}" && rmdir -- "./\${each##*/}") 2>/dev/null; done
   exit 70
 }
 # full FOLDER MESSAGE: fails, and reports the free space in case the file system is full.
@@ -64,7 +67,10 @@ sweep() {
   set -f
 }
 ${ENTER}# folder PATH: enters it, and creates it with its parents if it is missing.
-folder() { enter_or_create "$1" 022 || full "$PWD" "$1 cannot be made"; }
+folder() {
+  [ -d "$1" ] || created=$1$NL$created
+  enter_or_create "$1" 022 || full "$PWD" "$1 cannot be made"
+}
 # private NAME: creates and enters a staging folder, which is removed at the end.
 private() {
   sweep
