@@ -26,11 +26,11 @@ export async function findEtcdctl(options: FindEtcdctlOptions): Promise<string |
   const kept = await readdir(store).catch(() => []);
   const known = await findFolder(kept.filter((name) => !name.startsWith('.')).map((name) => join(store, name)));
   if (known !== undefined) return known;
-  const release = await chooseRelease(signal, options.release);
-  const folder = join(store, `${release.version}-${arch()}`);
   const part = join(store, `.${process.pid}.part`);
   await prepareFolder(part);
   try {
+    const release = await chooseRelease(signal, options.release);
+    const folder = join(store, `${release.version}-${arch()}`);
     const program = await fetchArchive(part, { release, emit, signal, program: 'etcdctl' });
     await keepProgram(program, part, folder);
     return folder;
