@@ -30,6 +30,8 @@ interface Entry {
   key: Buffer;
   value: Buffer;
   isBucket: boolean;
+  /** Of the value, from the start of its page. */
+  offset: number;
 }
 
 /** A page of entries, and where it is. */
@@ -112,12 +114,9 @@ export class BoltFile {
     }
   }
 
-  /** An entry that {@link scan} has passed. @param leaf its id @throws BoltError */
-  async entry(bucket: string, leaf: number, index: number): Promise<Entry> {
-    const page = leaf === 0 ? await this.#findBucket(bucket) : await this.#readPage(leaf);
-    const found = page?.entries[index];
-    if (found === undefined || 'page' in found) throw damaged();
-    return found;
+  /** Where the file has the value of an entry that {@link scan} has passed. @param leaf its id, not 0 */
+  locate(leaf: number, { offset }: Entry): number {
+    return leaf * this.#pageBytes + offset;
   }
 
   /** All leaves of a tree are equally deep. */
@@ -198,6 +197,7 @@ function parsePage(bytes: Buffer): Page {
       return {
         isBucket: (bytes.readUInt32LE(at) & BUCKET) !== 0,
         key: take(start, keyBytes),
+        offset: start + keyBytes,
         value: take(start + keyBytes, bytes.readUInt32LE(at + 12)),
       };
     });

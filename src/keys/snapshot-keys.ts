@@ -1,4 +1,5 @@
 /** The keys of a snapshot as they were when it was taken. Only their names are held in memory; values stay in the file. */
+import { readSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
@@ -37,19 +38,17 @@ const BUCKET = 'key';
 const MOST_KEYS = 5_000_000;
 /** Of a revision as a key: main part, "_", part within the transaction; then "t" if the key was deleted. */
 const REVISION_BYTES = 17;
-/** A leaf has fewer entries (bbolt counts them in 16 bits). */
-const LEAF_ENTRIES = 2 ** 16;
 
 export class SnapshotKeys implements KeySource {
   readonly table: KeyTable;
   readonly #path: string;
   readonly #handle: FileHandle;
-  readonly #file: BoltFile;
+  readonly #inline: ReadonlyMap<string, Buffer>;
 
-  private constructor(path: string, handle: FileHandle, file: BoltFile, table: KeyTable) {
+  private constructor(path: string, handle: FileHandle, { table, inline }: Awaited<ReturnType<typeof readTable>>) {
     this.#path = path;
     this.#handle = handle;
-    this.#file = file;
+    this.#inline = inline;
     this.table = table;
   }
 
@@ -69,7 +68,7 @@ export class SnapshotKeys implements KeySource {
         return buffer.subarray(0, bytesRead);
       };
       const file = await BoltFile.open(read);
-      return new SnapshotKeys(path, handle, file, await readTable(file, prefix));
+      return new SnapshotKeys(path, handle, await readTable(file, prefix));
     } catch (thrown) {
       await handle.close();
       throw signal.aborted ? thrown : explainSnapshotError(path, thrown);
@@ -77,14 +76,21 @@ export class SnapshotKeys implements KeySource {
   }
 
   async read(name: string): Promise<StoredValue> {
-    const { place = 0 } = this.table.get(name) ?? {};
+    const { place = 0, bytes = 0 } = this.table.get(name) ?? {};
     try {
-      const { value } = await this.#file.entry(BUCKET, Math.floor(place / LEAF_ENTRIES), place % LEAF_ENTRIES);
-      const fields = parseEntry(value);
+      const fields = parseEntry(this.#inline.get(name) ?? this.#readAt(place, bytes));
       return { value: fields.bytes(5), lease: fields.id(6) };
     } catch (thrown) {
       throw explainSnapshotError(this.#path, thrown);
     }
+  }
+
+  /** Only the entry, and synchronously: with a million keys, a buffer for each page keeps the garbage collector busy for minutes. */
+  #readAt(position: number, length: number): Buffer {
+    const buffer = Buffer.allocUnsafe(length);
+    if (readSync(this.#handle.fd, buffer, { position }) < length)
+      throw new BoltError(t`It has an entry that cannot be read.`);
+    return buffer;
   }
 
   close(): Promise<void> {
@@ -92,11 +98,14 @@ export class SnapshotKeys implements KeySource {
   }
 }
 
-async function readTable(file: BoltFile, prefix: string): Promise<KeyTable> {
+/** @returns `inline`: the entries of a bucket so small that it has no page of its own */
+async function readTable(file: BoltFile, prefix: string): Promise<{ table: KeyTable; inline: Map<string, Buffer> }> {
+  const inline = new Map<string, Buffer>();
   const table = new Map<string, StoredKey>();
   const deleted: string[] = [];
   for await (const { id, entries } of file.scan(BUCKET)) {
-    for (const [index, { key, value }] of entries.entries()) {
+    for (const entry of entries) {
+      const { key, value } = entry;
       // A restore that raised the revision has left an empty entry.
       if (value.length === 0) continue;
       const name = readName(value);
@@ -106,7 +115,8 @@ async function readTable(file: BoltFile, prefix: string): Promise<KeyTable> {
       if (known !== undefined && known.revision >= revision) continue;
       const isDeleted = key.length > REVISION_BYTES;
       if (isDeleted) deleted.push(name);
-      table.set(name, { revision, bytes: isDeleted ? 0 : value.length, place: id * LEAF_ENTRIES + index });
+      table.set(name, { revision, bytes: isDeleted ? 0 : value.length, place: file.locate(id, entry) });
+      if (id === 0) inline.set(name, value);
       if (table.size > MOST_KEYS)
         throw new WizardError('unsupported', t`There are more than ${MOST_KEYS} keys.`, {
           next: [t`Name the beginning of those that you need.`],
@@ -114,7 +124,7 @@ async function readTable(file: BoltFile, prefix: string): Promise<KeyTable> {
     }
   }
   for (const name of deleted) if (table.get(name)?.bytes === 0) table.delete(name);
-  return table;
+  return { table, inline };
 }
 
 /** The first field of a KeyValue, without reading the others. */

@@ -20,15 +20,17 @@ describe.each([0, 1, 2, 4, 5, 16, 17, 100])('a bucket of %i entries', (count) =>
   const texts = items.map(({ key, value }) => [key, value.toString()]);
 
   it('is read as a list, entry by entry, and from its end', async () => {
-    const file = await BoltFile.open(reading(bytes));
+    const read = reading(bytes);
+    const file = await BoltFile.open(read);
     expect(file.bytes).toBe(bytes.length);
     expect((await file.list('key')).map(({ key, value }) => [key.toString(), value.toString()])).toEqual(texts);
     expect((await file.lastKey('key'))?.toString()).toBe(items.at(-1)?.key);
     const scanned: string[][] = [];
     for await (const { id, entries } of file.scan('key'))
-      for (const [index, { key, value }] of entries.entries()) {
+      for (const entry of entries) {
+        const { key, value } = entry;
         scanned.push([key.toString(), value.toString()]);
-        expect((await file.entry('key', id, index)).key).toEqual(key);
+        if (id !== 0) expect(await read(file.locate(id, entry), value.length)).toEqual(value);
       }
     expect(scanned).toEqual(texts);
   });
@@ -52,8 +54,6 @@ it('finds nothing in a bucket that is not there', async () => {
   expect(await file.list('none')).toEqual([]);
   expect(await file.lastKey('none')).toBeUndefined();
   expect((await file.scan('none').next()).done).toBe(true);
-  await expect(file.entry('none', 0, 0)).rejects.toThrow('damaged');
-  await expect(file.entry('key', 2, 4)).rejects.toThrow('damaged');
 });
 
 /** Page 2 is the first leaf of "key", which has three of them; then come their branch and the root. */
