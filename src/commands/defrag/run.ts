@@ -75,7 +75,8 @@ async function withTarget<T>(
         throw thrown;
       }
     };
-    return work(await withAllMembers({ ...target, commands: buildCommands([name]), readFreeBytes: readFree }));
+    const whole = await withAllMembers({ ...target, commands: buildCommands([name]), readFreeBytes: readFree });
+    return work(whole, new ClusterState(io.paths.state, profile.name));
   });
 }
 

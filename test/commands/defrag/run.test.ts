@@ -47,7 +47,10 @@ it('says what to do if it is interrupted, or if the keys alone fill the database
   });
   const shown = [await cluster.show('defrag ./lab.yaml --yes', { signal: controller.signal })];
   push.mockRestore();
+  const readHealth = () => cluster.show('health ./lab.yaml --once');
+  expect(await readHealth()).toContain('Defragmentation has not finished. To continue: etcd-wizard defrag ./lab.yaml');
   shown.push(await cluster.show('defrag ./lab.yaml --yes'));
+  expect(await readHealth()).not.toContain('has not finished');
   Object.assign(etcd, { isFull: true, isCrammed: true });
   shown.push(await cluster.show('defrag ./lab.yaml --yes'));
   Object.assign(etcd, { isFull: false, isCrammed: false });
