@@ -156,13 +156,16 @@ describe.each(shells())('takeLock under $name', ({ use }) => {
 
   it('writes no files that were still on their way when another run took the lock over', async () => {
     const lock = await lockAs('ann@laptop');
+    const stages = process.getuid?.() === 0 ? '/run' : folder;
+    const listStages = () => readdirSync(stages).filter((name) => /^\.etcd-wizard\.\d/.test(name));
+    const others = listStages();
     const slow: Transport = {
       ...lock.transport,
       exec: (script, options = {}) => {
         const bytes = options.input as Buffer;
         const input = async function* () {
           yield bytes.subarray(0, -2000);
-          await waitFor('the first files', () => readdirSync(folder).some((name) => name.startsWith('.etcd-wizard')));
+          await waitFor('the first files', () => listStages().some((name) => !others.includes(name)));
           writeFileSync(path, 'other\t1\thomelab\tbob@pc\n');
           yield bytes.subarray(-2000);
         };
