@@ -12,7 +12,7 @@ import { openProfile } from '../../profile/store.ts';
 import { readFreeBytes } from '../../space/disk.ts';
 import { describeNothing, freeSpace, readSpacePlan, type SpaceTarget } from '../../space/free-space.ts';
 import { withAllMembers } from '../../space/members.ts';
-import type { ClusterState } from '../../state/cluster.ts';
+import { ClusterState } from '../../state/cluster.ts';
 import { chooseProfile } from '../shared/choose-profile.ts';
 import { withSavedTarget } from '../shared/saved-target.ts';
 
