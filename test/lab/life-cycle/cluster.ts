@@ -25,7 +25,7 @@ export class Cluster {
   /** The features that are switched on. */
   readonly features = { users: false, alerts: false, snapshots: false, copies: false };
   /** Files with revoked certificates and their keys. */
-  readonly revoked: string[] = [];
+  revoked: string[] = [];
   readonly acknowledged: string[] = [];
   /** What all members run, once they were upgraded. */
   version: string | undefined;

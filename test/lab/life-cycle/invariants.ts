@@ -1,5 +1,8 @@
 /** What must hold after every step, whatever came before it. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'vitest';
+import { inspectCertificates } from '../../../src/pki/certificate.ts';
 import { expectAllWell } from '../all-well.ts';
 import type { Host } from '../host.ts';
 import { type Cluster, STATE } from './cluster.ts';
@@ -34,6 +37,10 @@ export async function expectInvariants(cluster: Cluster): Promise<{ isPackOutdat
   );
   const accepting = await Promise.all(cluster.revoked.map((pair) => listAccepting(pair, '/app/key')));
   expect(accepting.flat(), 'members that accept a revoked certificate').toEqual([]);
+  // The doctor would rightly report a client that keeps dialing with a certificate of a retired CA.
+  const inspect = (file: string) => inspectCertificates(readFileSync(join(lab.controller.home, file), 'utf8'));
+  const trusted = inspect(`${STATE}/ca.pem`).map(({ subjectKeyId }) => subjectKeyId);
+  cluster.revoked = cluster.revoked.filter((pair) => trusted.includes(inspect(pair)[0]?.authorityKeyId));
 
   for (const host of members) expect(await readFeatures(host), host.name).toEqual({ ...features, users: undefined });
   return { isPackOutdated: health.remarks.some((remark) => remark.includes('is out of date')) };

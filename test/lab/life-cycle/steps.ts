@@ -38,7 +38,7 @@ async function copySnapshot(cluster: Cluster): Promise<string> {
 
 const revoke: Step = async ({ cluster, change }) => {
   const { home } = cluster.lab.controller;
-  const lost = `lost-${cluster.revoked.length}.pem`;
+  const lost = `lost-${Date.now()}.pem`;
   await copyFile(join(home, STATE, 'clients/laptop.pem'), join(home, lost));
   await change('certs', 'revoke', 'homelab', 'laptop');
   cluster.revoked.push(lost);
