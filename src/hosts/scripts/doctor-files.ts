@@ -48,7 +48,7 @@ export const DOCTOR_FILES_SCRIPT = `${SHELL_HELPERS}${HIDDEN}${PLACED}${AS_OWNER
 printf '@etcd-wizard-facts\\n'
 set -f
 me=$(id -u)
-roots= mounts= blind= user= uid= gid= groups= walked= mounted=
+roots= mounts= blind= user= uid= gid= groups= walked= mounted= devices=
 # look KIND: reports the file $path; returns 1 if it has no content to read.
 look() {
   place=$path
@@ -145,8 +145,9 @@ data_folder() {
   up=$place
   while [ ! -d "$up" ] && [ -n "$up" ]; do up=\${up%/*}; done
   while IFS=' ' read -r source point type rest; do
-    case $place/ in "\${point%/}"/*) found=$type ;; esac
+    case $place/ in "\${point%/}"/*) found=$type device=\${source##*/} ;; esac
   done </proc/mounts
+  devices="$devices \${device-}"
   [ -z "$inside" ] || found=$(stat -f -c %T "\${up:-/}" 2>/dev/null)
   say room "$path" "$(stat -f -c '%S %a %c %d' "\${up:-/}" 2>/dev/null)" "$found"
   [ -n "$inside" ] || ! is_read_only "\${up:-/}" || say readonly "$path"
@@ -188,7 +189,9 @@ kernel_log() {
   say log kernel kernel
   { if has journalctl && [ -d /run/systemd/system ]; then journal -k -b -n 5000; else dmesg 2>/dev/null; fi
     tail -n 2000 /var/log/audit/audit.log 2>/dev/null | grep '^type=AVC'; } |
-    grep -i -E '(Killed process|Out of memory|oom|denied).*etcd|etcd.*(oom|denied)|I/O error|Remounting filesystem read-only|EXT4-fs error|mmc[0-9]: .*(error|timeout)' | tail -n 40 | packed
+    grep -i -E '(Killed process|Out of memory|oom|denied).*etcd|etcd.*(oom|denied)|I/O error|Remounting filesystem read-only|EXT4-fs error|mmc[0-9]: .*(error|timeout)' |
+    # A loop device is a disk image, such as a snap. Its errors matter only if the data is on it.
+    awk -v used="$devices " '!match($0, /loop[0-9]+/) || index(used, " " substr($0, RSTART, RLENGTH) " ")' | tail -n 40 | packed
 }
 
 exec 3<&0 </dev/null

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildKeyFile, buildPublicFile, FileReport } from '../../../src/doctor/gather/host-files.ts';
 import { parseFactReport } from '../../../src/hosts/facts-lines.ts';
@@ -9,7 +10,7 @@ import { createLocalTransport } from '../../../src/hosts/local.ts';
 import { BOOT, scriptThenInput } from '../../../src/hosts/scripts/boot.ts';
 import { DOCTOR_FILES_SCRIPT } from '../../../src/hosts/scripts/doctor-files.ts';
 import { writeCrl } from '../../../src/pki/crl-writer.ts';
-import { shells, temporary } from '../../hosts/shells.ts';
+import { prependPath, shells, temporary } from '../../hosts/shells.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -200,4 +201,18 @@ describe.each(shells())('the doctor’s file script under $name', ({ use }) => {
       expect((await examine(['user\tnobody-here', `public\t${at('cert.pem')}`])).found.missingUser).toBe('nobody-here');
     },
   );
+});
+
+it('leaves out kernel errors of a disk image that does not hold the data', async () => {
+  const card = 'EXT4-fs error (device mmcblk0p2): ext4_find_entry:1583: reading directory lblock 0';
+  const image = 'I/O error, dev loop977, sector 0 op 0x0:(READ)';
+  // Fakes of the two programs that print the kernel's log.
+  mkdirSync(join(folder, 'bin'));
+  for (const name of ['dmesg', 'journalctl'])
+    writeFileSync(join(folder, 'bin', name), `#!/bin/sh\necho '${image}'; echo '${card}'\n`, { mode: 0o755 });
+  const undo = prependPath(join(folder, 'bin'));
+  const input = scriptThenInput(DOCTOR_FILES_SCRIPT, Buffer.from(`data\t${folder}\nkernel\t\nend\t\n`));
+  const { stdout } = await createLocalTransport('pi1').exec(BOOT, { input }).finally(undo);
+  const { logs } = new FileReport(parseFactReport(stdout.toString('latin1')).records);
+  expect(logs.map(({ data }) => gunzipSync(data).toString())).toEqual([`${card}\n`]);
 });
