@@ -37,7 +37,7 @@ describe.skipIf(binary === undefined)('verifyRun', () => {
     const state = {
       read: async () => ({}),
       saveMemberIds: async () => undefined,
-      clients: { read: async () => cluster.credentials },
+      clients: { read: async () => cluster.credentials, readRevoked: async () => undefined },
     };
     return verifyRun({ ...options, operation: REPLAY, state } as unknown as ConvergeOptions, new Map(), true);
   };
