@@ -116,6 +116,8 @@ export class WizardError extends Error {
 export function asWizardError(thrown: unknown): WizardError {
   if (thrown instanceof WizardError) return thrown;
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
+  // The reason of an aborted signal. Signals that time out have a TimeoutError.
+  if (error.name === 'AbortError') return new WizardError('interrupted', 'Interrupted.', { cause: error });
   return new WizardError('bug', t`Something unexpected went wrong: ${error.message}`, {
     why: t`This is a defect of etcd-wizard, not of your hosts.`,
     next: [t`Run it again with --verbose and report what it prints.`],

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { asWizardError } from '../../src/base/errors.ts';
 import { retryChange } from '../../src/health/change.ts';
 import { EndpointError, etcdFailure } from '../../src/health/failure.ts';
 import type { Replacement } from '../../src/health/key-client.ts';
@@ -129,6 +130,13 @@ it('says after an interruption how many keys are back', async () => {
     message: 'Interrupted. 1000 keys of 1040 are back.',
     cause: expect.any(Error),
   });
+});
+
+it('is interrupted, not broken, while it waits for a member to compare the keys', async () => {
+  const stop = new AbortController();
+  const readRange = () => new Promise<never>(() => setImmediate(() => stop.abort()));
+  const error = await stage(['a'], { readRange }).restore({ signal: stop.signal }).catch(asWizardError);
+  expect(error).toMatchObject({ code: 'interrupted' });
 });
 
 it('shows the commands for 1000 keys at most', async () => {
