@@ -124,3 +124,11 @@ export function asWizardError(thrown: unknown): WizardError {
     cause: error,
   });
 }
+
+/** Makes sure that the failure of work that has begun names the command that continues it. */
+export function withResumeCommand(thrown: unknown, command: string): unknown {
+  if (!(thrown instanceof WizardError) || thrown.next.includes(nameProgram(command))) return thrown;
+  const { code, message, host, step, why, next, evidence, partial } = thrown;
+  const details = { host, step, why, evidence: [...evidence], partial, cause: thrown };
+  return new WizardError(code, message, { ...details, next: [...next, t`Then run this again:`, command] });
+}

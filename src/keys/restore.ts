@@ -1,5 +1,5 @@
 /** Brings chosen keys of a snapshot back into a running cluster. What is written already is left out, so it may be cut off. */
-import { WizardError } from '../base/errors.ts';
+import { WizardError, withResumeCommand } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import type { Plan } from '../plan/types.ts';
@@ -45,7 +45,7 @@ export async function restoreKeys(request: KeysRequest, run: RunContext): Promis
   try {
     await writer.carryOut(plan);
   } catch (thrown) {
-    if (!signal.aborted) throw thrown;
+    if (!signal.aborted) throw withResumeCommand(thrown, commands.again);
     throw new WizardError('interrupted', t`Interrupted. ${writer.describeWritten()}`, {
       why: t`A request that was under way may have written more.`,
       next: [t`To go on from there:`, commands.again],

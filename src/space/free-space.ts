@@ -1,7 +1,7 @@
 /**
  * Brings a full or swollen database back while clients go on. Every step may be cut off: the next run begins anew with what it finds.
  */
-import { WizardError } from '../base/errors.ts';
+import { WizardError, withResumeCommand } from '../base/errors.ts';
 import { formatBytes } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { pause } from '../base/parallel.ts';
@@ -105,7 +105,7 @@ export async function freeSpace(target: SpaceTarget, run: SpaceRun): Promise<Spa
   try {
     await work.carryOut(plan);
   } catch (thrown) {
-    if (!signal.aborted) throw thrown;
+    if (!signal.aborted) throw withResumeCommand(thrown, target.commands.again);
     throw new WizardError('interrupted', t`Interrupted. What was done stays.`, {
       why: t`A defragmentation that has begun goes on in its member, which answers again when that is over.`,
       next: [t`To go on from there:`, target.commands.again],

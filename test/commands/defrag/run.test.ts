@@ -57,6 +57,17 @@ it('says what to do if it is interrupted, or if the keys alone fill the database
   await expect(shown.join('\n')).toMatchFileSnapshot('obstacles.txt');
 });
 
+it('names the command that continues it when a member goes down in the middle', async () => {
+  etcd.isFull = true;
+  const { changes } = cluster.hosts.pi1;
+  const push = vi.spyOn(changes, 'push').mockImplementation((change) => {
+    if (change.startsWith('etcd: compact')) Object.assign(etcd.members[1] ?? {}, { isDown: true });
+    return Array.prototype.push.call(changes, change);
+  });
+  const shown = await cluster.show('defrag ./lab.yaml --yes').finally(() => push.mockRestore());
+  expect(shown).toMatch(/did not come together.*Then run this again:\s+etcd-wizard defrag \.\/lab\.yaml/s);
+});
+
 it('finds all members from one endpoint, and repeats the flags in the commands that it names', async () => {
   await cluster.show('certs export ./lab.yaml --client root --out root');
   for (const member of etcd.members) Object.assign(member, { size: GIB, used: GIB / 8 });
