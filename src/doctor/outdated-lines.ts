@@ -42,7 +42,7 @@ export function dropOutdatedLines(evidence: Evidence): Evidence {
     const { lastAt = line.at, host = '' } = line;
     const skewMs = findMember(evidence, host)?.clock?.skewMs ?? 0;
     const isPast = lastAt !== undefined && lastAt - skewMs < Math.max(changedAt, endOf(line), ...started);
-    return !isPast && !isPortFree(evidence, line) && !isNameKnown(evidence, line);
+    return !isPast && !isPortFree(evidence, line) && !isNameKnown(evidence, line) && !isAlarmCleared(evidence, line);
   });
   if (!isWell) return { ...evidence, lines: recent };
   // Clients on this computer were rejected before the fix and are accepted now.
@@ -57,6 +57,13 @@ export function dropOutdatedLines(evidence: Evidence): Evidence {
 function isNameKnown(evidence: Evidence, { host = '', raw }: LogLine): boolean {
   const [, name = ''] = /\blookup ([\w.-]{1,253})(?: on \S{1,60}?)?: /.exec(raw) ?? [];
   return (findMember(evidence, host)?.facts?.resolves?.[name]?.length ?? 0) > 0;
+}
+
+/** The database was full when the member printed the line, and the member is healthy and without an alarm now. */
+function isAlarmCleared(evidence: Evidence, { host = '', raw }: LogLine): boolean {
+  const { sample } = findMember(evidence, host) ?? {};
+  const isCleared = sample?.healthy === true && sample.alarms?.length === 0;
+  return isCleared && /database space exceeded|\bNOSPACE\b|exceeded backend quota|etcdserver: no space/.test(raw);
 }
 
 /** Lines within a few seconds tell of one event, such as the heartbeats that a leader misses while another member starts. */

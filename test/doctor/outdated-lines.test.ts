@@ -94,3 +94,13 @@ describe('beside a member that is down', () => {
     expect(await isKept(3_600_000, line, isFaulty)).toBe(true);
   });
 });
+
+it('drops lines about a full database as soon as the alarm is cleared', async () => {
+  const line = { raw: 'failed to apply request: etcdserver: no space' };
+  const withAlarms =
+    (...alarms: string[]): Alter =>
+    ({ sample }) =>
+      void Object.assign(sample ?? {}, { alarms });
+  expect(await isKept(1000, line, withAlarms('NOSPACE'))).toBe(true);
+  expect(await isKept(1000, line, withAlarms())).toBe(false);
+});
