@@ -30,7 +30,7 @@ describe.each([0, 1, 2, 4, 5, 16, 17, 100])('a bucket of %i entries', (count) =>
       for (const entry of entries) {
         const { key, value } = entry;
         scanned.push([key.toString(), value.toString()]);
-        if (id !== 0) expect(await read(file.locate(id, entry), value.length)).toEqual(value);
+        if (id !== 0) expect(value.equals(await read(file.locate(id, entry), value.length)), `${key}`).toBe(true);
       }
     expect(scanned).toEqual(texts);
   });
