@@ -119,8 +119,22 @@ interface Instructions {
   commands: string[];
 }
 
+/** A change to one line of a client's configuration. */
+export interface Edit {
+  /** From 1, before any edit is applied. */
+  line: number;
+  /** The part of the line that `text` replaces. Absent: `text` is a new line after it, with its indentation. */
+  old?: string;
+  /** '' removes `old`. */
+  text: string;
+}
+
 /** The steps that fit the cluster. */
 export interface SelectedFix extends Instructions, Pick<Fix, 'by'> {
+  /** Changes to the file in the finding's `source`, made after the commands have run. */
+  edits?: Edit[];
+  /** The command that makes the client read its changed files; it comes last. */
+  restart?: string;
   /** The cluster has no quorum. */
   withoutQuorum?: true;
 }
@@ -172,6 +186,9 @@ export interface Finding {
   title: string;
   certainty: Certainty;
   hosts: string[];
+  /** The place in a client's configuration. `file` is absent for pasted text, `line` for a setting that is missing. */
+  source?: { host?: string; file?: string; line?: number; text?: string };
+  /** The deciding fact comes first. */
   evidence: string[];
   explanation: string;
   fix: SelectedFix;
@@ -205,6 +222,23 @@ export interface Diagnosis {
   past?: string[];
   /** Of a saved cluster with a fault, if it is known how its hosts were before. */
   sinceHealthy?: SinceHealthy;
+  /** Set if a client was tested with its own settings. */
+  client?: ClientSummary;
+}
+
+export interface ClientSummary {
+  /** As in the table of clients: "patroni". */
+  id: string;
+  name: string;
+  /** The SSH host on which it was tested. */
+  host?: string;
+  file?: string;
+  endpoints: string[];
+  /** What was read, in the order of the file. */
+  settings: { role: string; name: string; value: string; line: number }[];
+  assumptions: string[];
+  /** In the order in which they run. Those after the first failure are skipped. */
+  checks: { id: string; title: string; state: 'passed' | 'failed' | 'skipped' }[];
 }
 
 /** Order matters: of equally certain findings, the first listed comes first. */

@@ -1,0 +1,102 @@
+/** A client's etcd settings, as read from its own configuration file or command line. */
+import type { Edit } from '../types.ts';
+
+/** grpc: etcd's native API. gateway: JSON over HTTP, below /v3. http: a plain GET, such as /metrics or /health. */
+export type ClientApi = 'grpc' | 'gateway' | 'http';
+
+/** What a program's TLS library can and cannot do. The defaults are those of Go. */
+export interface ClientLimits {
+  /** Accepts a server certificate that has the name only as its Common Name. */
+  acceptsCommonName?: true;
+  /** Compares the name with DNS SANs only, so an IP address never matches an IP SAN. */
+  ignoresIpSans?: true;
+  /** Trusts a chain only if it ends in a root; Go also accepts an intermediate CA as the anchor. */
+  needsRoot?: true;
+  /** Has no system CAs to fall back on. */
+  needsCa?: true;
+  /** Reads keys only as PKCS#8. */
+  needsPkcs8?: true;
+  /** Takes the key from the certificate file if no key file is set. */
+  readsKeyFromCertificate?: true;
+}
+
+export interface ClientProgram {
+  /** Stable, for JSON: "patroni". "other" for a program without a row in the table. */
+  id: string;
+  /** For sentences: "Patroni". */
+  name: string;
+  limits: ClientLimits;
+  /** Its systemd unit and OpenRC service, if it usually runs as one. */
+  service?: string;
+  /** How a change takes effect: a restart of the service, by itself (a static pod), or the next run of the command. */
+  reload: 'restart' | 'automatic' | 'rerun';
+}
+
+/** One value, and where it was read. */
+export interface ClientSetting {
+  /** The program's own name for it: "cacert", "--etcd-cafile". */
+  name: string;
+  value: string;
+  /** From 1. */
+  line: number;
+  /** The setting as written, without indentation and without other settings or secrets on its line. */
+  text: string;
+}
+
+export interface ClientFile extends ClientSetting {
+  /** Where the program looks on its host: mounts are followed. A relative path is relative to `base`. */
+  path: string;
+  /** What a relative path starts from: the configuration file's folder, or the program's working directory. */
+  base: 'config' | 'cwd';
+  /** The path is inside a container, and the configuration does not show where it is on the host. */
+  isInContainer?: true;
+}
+
+export interface ClientEndpoint {
+  /** What the program dials, with the scheme that it really uses and a port; without path, user and password. */
+  url: string;
+  /** The name that it expects in the server's certificate. Absent if it checks none. */
+  name?: string;
+  setting: ClientSetting;
+}
+
+/** New values for settings. Paths are those of the host; `undefined` values are left alone. */
+export interface ClientChange {
+  scheme?: 'http' | 'https';
+  /** Another host or port for one endpoint. */
+  endpoint?: { of: ClientEndpoint; host?: string; port?: number };
+  ca?: string;
+  certificate?: string;
+  key?: string;
+  serverName?: string;
+}
+
+export interface ClientConfig {
+  program: ClientProgram;
+  /** Never empty. */
+  endpoints: ClientEndpoint[];
+  api: ClientApi;
+  /** Of the request for `http`: "/metrics". */
+  path?: string;
+  /** The setting that chooses http or https, where that is not part of the URLs. */
+  scheme?: ClientSetting;
+  ca?: ClientFile;
+  certificate?: ClientFile;
+  key?: ClientFile;
+  serverName?: ClientSetting;
+  /** False if the program is set up not to verify the server's certificate. */
+  verifies: boolean;
+  /** It has a passphrase for an encrypted key. The passphrase itself is never read. */
+  hasPassphrase?: true;
+  /** It logs in as a user of etcd. The password is never read. */
+  hasLogin?: true;
+  /** Settings that the program ignores, because of their name or place. `edits` put them right. */
+  ignored: { role: 'ca' | 'certificate' | 'key' | 'scheme' | 'serverName'; setting: ClientSetting; edits: Edit[] }[];
+  /** Sentences about what was guessed: "Assumed that tls_ca (line 4) is the CA file." */
+  assumptions: string[];
+  /**
+   * The edits that make this change, in the program's own syntax.
+   * @returns [] if the program has no setting for it
+   */
+  edit(change: ClientChange): Edit[];
+}
