@@ -70,6 +70,7 @@ function renderBody(
       .split('\n')
       .flatMap((each) => splitCommand(each, commandCells - indent - 4))
       .map(copied);
+  if (passage.kind === 'code') return passage.text.split('\n').map(copied);
   if (passage.kind === 'link')
     return passage.url.length <= commandCells - indent - 2
       ? [copied(passage.url)]

@@ -8,6 +8,13 @@ import type { Evidence } from './evidence.ts';
 import { observeLines } from './observe.ts';
 import { describePlaceholders, isComplete } from './placeholders.ts';
 import { listLooks } from './read-only.ts';
+import {
+  formatSource,
+  reportAssumptions,
+  reportClientDetails,
+  reportEdits,
+  reportWorkingClient,
+} from './render-client.ts';
 import { command, head, joinSections, link, type ReportSection, type TextSection, text } from './report-sections.ts';
 import { formatTime } from './rules/evidence-queries.ts';
 import { NOT_SHOWN, showsHealth } from './told/all-clear.ts';
@@ -37,6 +44,7 @@ const MAX_LOOKALIKES = 2;
  */
 export function buildReportSections(input: ReportInput): ReportSection[] {
   const { diagnosis, next = [], environment } = input;
+  const { client } = diagnosis;
   const sure = diagnosis.findings.filter(({ certainty }) => certainty !== 'possible');
   // Among possible causes the first command is the check that decides.
   const more = sure.length === 0 && diagnosis.findings.length > 0 ? [] : reportNextCommands(diagnosis, next);
@@ -50,6 +58,7 @@ export function buildReportSections(input: ReportInput): ReportSection[] {
     ...sure.map((finding) => reportFinding(finding, input)),
     reportPossibleCauses(input, sure.length > 0),
     more,
+    ...(client === undefined ? [] : input.full ? reportClientDetails(client) : [reportAssumptions(client)]),
     ...(isFirst ? [] : [unknown]),
     reportPast(diagnosis),
     reportChanges(diagnosis, input.full),
@@ -58,7 +67,7 @@ export function buildReportSections(input: ReportInput): ReportSection[] {
   ]);
   return sections.map((section) => {
     if (section.kind === 'blank') return section;
-    const isQuoted = section.kind === 'text' && QUOTED.has(section.label ?? '');
+    const isQuoted = section.kind === 'code' || (section.kind === 'text' && QUOTED.has(section.label ?? ''));
     const named = isQuoted ? section : { ...section, text: nameProgram(section.text, environment) };
     if (named.kind === 'head') return named.word === undefined ? named : { ...named, word: translate(named.word) };
     return named.label === undefined ? named : { ...named, label: translate(named.label) };
@@ -94,7 +103,7 @@ function reportFinding(
 ): ReportSection[] {
   const follows = finding.under !== undefined;
   const brief = follows && !full;
-  const where = formatHosts(finding.hosts);
+  const where = finding.source === undefined ? formatHosts(finding.hosts) : formatSource(finding.source);
   return [
     head(follows ? 'warn' : 'bad', finding.title, follows ? 'consequence' : finding.certainty),
     ...(where === '' ? [] : [text(where, 'where')]),
@@ -126,6 +135,8 @@ const reportFix = ({ fix }: Pick<Finding, 'fix'>): ReportSection[] => [
         true,
       ),
     ),
+  ...reportEdits(fix.edits ?? [], 'fix'),
+  ...(fix.restart === undefined ? [] : [text(t`Then run:`, 'fix'), command(fix.restart, 'fix')]),
 ];
 
 const formatHosts = (hosts: readonly string[]): string =>
@@ -281,6 +292,7 @@ function reportUnknownLines(
 
 /** States how much was checked: a clean result from three lines means little. */
 function reportNothingFound({ evidence, diagnosis }: ReportInput): ReportSection[] {
+  if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client);
   if (evidence.door === 'lines') {
     const count = evidence.lines.reduce((sum, each) => sum + each.count, 0);
     const rest = diagnosis.harmless.length > 0 ? t`, apart from harmless messages` : '';

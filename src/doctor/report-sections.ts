@@ -7,6 +7,8 @@ export type ReportSection =
   | { kind: 'text'; label?: string; text: string; item?: string; quiet?: boolean }
   /** Never wrapped, so that it can be copied. */
   | { kind: 'command'; label?: string; text: string }
+  /** Lines for a file: never wrapped, and their indentation is kept. */
+  | { kind: 'code'; label?: string; text: string }
   /** Shown whole, to be opened; where it is too wide its words, to be typed. */
   | { kind: 'link'; label?: string; text: string; url: string }
   | { kind: 'blank' };
@@ -26,6 +28,11 @@ export const text = (words: string, label?: string, quiet = false): TextSection 
 });
 export const command = (words: string, label?: string): ReportSection => ({
   kind: 'command',
+  ...(label !== undefined && { label }),
+  text: words,
+});
+export const code = (words: string, label?: string): ReportSection => ({
+  kind: 'code',
   ...(label !== undefined && { label }),
   text: words,
 });
