@@ -36,6 +36,15 @@ describe('gatherHost', () => {
       200,
     );
 
+  /** What `doctor --watch` says of a client that speaks plain HTTP to this host's etcd. */
+  async function watchPlainClient(index: number): Promise<string> {
+    const { address } = host(index);
+    const running = lab.controller.start(['doctor', '--watch', '--ssh', `pi@${address}`]);
+    await running.until(/Run your client now/, 30_000);
+    await host(0).exec(`printf 'GET / HTTP/1.0\\r\\n\\r\\n' | busybox nc ${address} 2379`);
+    return (await running.done).stdout;
+  }
+
   async function installCertificates(index: number, owner: string): Promise<void> {
     const at = host(index);
     const leaf = await authority.issue({ role: 'server', commonName: at.name, ipAddresses: [at.address, '127.0.0.1'] });
@@ -167,6 +176,7 @@ ExecStart=/usr/local/bin/etcd --listen-client-urls=https://${at.address}:2379 \\
     });
     expect(member.unknownSettings).toEqual([{ name: 'ETCD_TRUSTED_CAFILE', from: '/srv/etcd.env:5' }]);
     expect(lines.some(({ program }) => program === 'systemd')).toBe(true);
+    expect(await watchPlainClient(1)).toContain('connects without TLS');
   });
 
   it('reports changes since the start, files that etcd may not reach, and a second etcd', async () => {
@@ -258,6 +268,7 @@ client-transport-security:
     ]);
     expect(member.files['server-key']?.key?.publicKey).toBe(member.files['server-cert']?.certificates[0]?.publicKey);
     expect(lines.some(({ message, program }) => program === 'etcd' && /serving client/.test(message))).toBe(true);
+    expect(await watchPlainClient(2)).toContain('connects without TLS');
   });
 
   it.skipIf(!hasKubelet)('reads a member that the kubelet runs and the lines of its manifest', async () => {
@@ -311,6 +322,7 @@ spec:
     expect(member.files['server-cert']).toMatchObject({ path: `${CERTIFICATES}/server.crt`, exists: true });
     expect(member.dataDir).toMatchObject({ path: '/srv/data', hasWal: true });
     expect(lines.some(({ message }) => /serving client/.test(message))).toBe(true);
+    expect(await watchPlainClient(3)).toContain('connects without TLS');
     // An image that is not there: the kubelet's own log tells.
     await at.sh(`sed -i 's/registry.k8s.io/nowhere.home/' /etc/kubernetes/manifests/etcd.yaml`);
     await waitFor('the end', async () => (await at.exec('pgrep -x etcd')).code !== 0, 30_000, 200);

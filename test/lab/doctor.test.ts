@@ -58,6 +58,47 @@ describe('doctor on three hosts', () => {
     expect(report.findings).toEqual([]);
   });
 
+  describe('--watch', () => {
+    /** @param client runs on pi1 once the logs are being followed */
+    const watch = async (client: string, ...args: string[]) => {
+      const running = lab.controller.start(['--json', 'doctor', profile, '--watch', ...args]);
+      await running.until(/Run your client now/, 30_000);
+      await lab.host(0).exec(client);
+      const { code, stdout } = await running.done;
+      return { code, ...JSON.parse(stdout) };
+    };
+    const etcdctl = () =>
+      `ETCDCTL_API=3 etcdctl --command-timeout 1s --endpoints ${lab.hosts.map(({ address }) => `https://${address}:2379`)} --cacert /etc/etcd/ssl/ca.pem get a`;
+
+    it('names a rejected client once for all its tries, and leaves no process behind', async () => {
+      const { code, findings, watch: seen, next } = await watch(etcdctl());
+      const { address } = lab.host(0);
+      expect(code).toBe(5);
+      expect(findings).toMatchObject([{ id: 'client-without-certificate' }]);
+      expect(seen.rejections).toMatchObject([{ address, name: 'pi1', members: ['pi1', 'pi2', 'pi3'] }]);
+      expect(next).toEqual([`etcd-wizard doctor --ssh pi@${address}`]);
+      await waitFor(
+        'no script',
+        async () => (await lab.host(1).exec('pgrep -f "iflag=full[b]lock"')).code === 1,
+        5_000,
+        200,
+      );
+    });
+
+    it('does not take a member with a foreign peer certificate for a client', async () => {
+      const member = lab.host(2);
+      await member.sh(`cd /etc/etcd/ssl; cp -L peer.pem /root/peer.pem
+openssl req -x509 -new -key peer-key.pem -subj /CN=pi3 >peer.pem; systemctl restart --no-block etcd`);
+      const hasFailed = async () => /prober.*(?:tls|x509|EOF)/.test(await member.sh('journalctl -u etcd --since -6s'));
+      await waitFor('failed handshakes', hasFailed, 20_000, 500);
+      const { findings, next } = await watch('true', '--timeout', '2');
+      await member.sh('cat /root/peer.pem >/etc/etcd/ssl/peer.pem; systemctl restart etcd');
+      await waitUntilHealthy();
+      expect(findings).toEqual([]);
+      expect(next).toEqual([`etcd-wizard doctor ${profile}`]);
+    });
+  });
+
   /** What a person reads of health, doctor and plan. */
   const readAll = async (): Promise<string> => {
     const runs = [

@@ -18,12 +18,14 @@ export const addDoctorCommand = (program: CliCommand): CliCommand =>
     .repeatableOption('--ssh <user@host>', 'also read files, settings and logs on this host; changes nothing')
     .option('--explain <line>', 'explain a line of a log, or with - a whole log on standard input; contacts nothing')
     .option('--explain-file <file>', 'the same for a log in a file')
+    .option('--watch', 'follow the members’ logs while you run your client: says who was rejected and why')
     .option('--fix', 'fix the findings: shows the plan first, and checks again afterwards')
     .option('--bundle <file>', 'write the findings to a .tgz for support, without keys, passwords or tokens')
     .option('--timeout <seconds>', 'how long to check at most', parseSeconds(1), 60)
     .examples(
       'etcd-wizard doctor homelab',
       'etcd-wizard doctor homelab --fix',
+      'etcd-wizard doctor homelab --watch',
       'etcd-wizard doctor --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert root.pem --key root-key.pem --ssh pi@10.0.11.1',
       "etcd-wizard doctor --explain 'remote error: tls: bad certificate'",
       'etcd-wizard doctor homelab --bundle homelab.tgz',

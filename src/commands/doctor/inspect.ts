@@ -45,7 +45,22 @@ export interface LocalCluster {
   folders: ReadonlyMap<string, string>;
 }
 
-type InspectionScope = Pick<GatherRequest, 'door' | 'members' | 'files' | 'peerCaPem' | 'questions' | 'folders'>;
+type InspectionScope = Pick<GatherRequest, 'door' | 'files' | 'peerCaPem' | 'questions'>;
+
+/** A cluster's members, and how their hosts are reached. */
+export interface MemberHosts extends Pick<GatherRequest, 'members' | 'folders'> {
+  hosts: readonly ConnectHost[];
+  /** Transports to members on this machine. */
+  here: ReadonlyMap<string, Transport>;
+}
+
+/** @param folders of embedded members */
+export const locateProfile = (profile: LoadedProfile['profile'], folders?: LocalCluster['folders']): MemberHosts => ({
+  members: listMembers(profile).map(({ name, clientUrl, peerUrl }) => ({ name, clientUrl, peerUrl })),
+  folders,
+  hosts: profile.hosts.filter(({ name }) => !folders?.has(name)),
+  here: new Map([...(folders?.keys() ?? [])].map((name) => [name, createLocalTransport(name)])),
+});
 
 /**
  * Inspects a profile's cluster. Unreachable hosts become gaps in the evidence.
@@ -66,15 +81,11 @@ export async function inspectProfile(
   const questions = listFactQuestions(profile, undefined, { adopted, issued: {} });
   const what: InspectionScope = {
     door: 'profile',
-    members: listMembers(profile).map(({ name, clientUrl, peerUrl }) => ({ name, clientUrl, peerUrl })),
     files: own === undefined ? {} : { cacert: own.ca, cert: own.cert, key: own.key },
     peerCaPem: ca.peer?.certificatePem,
     questions,
-    folders: here?.folders,
   };
-  const local = new Map([...(here?.folders.keys() ?? [])].map((name) => [name, createLocalTransport(name)] as const));
-  const away = profile.hosts.filter(({ name }) => !local.has(name));
-  const evidence = await connectAndGather(io, what, away, local, options);
+  const evidence = await connectAndGather(io, what, locateProfile(profile, here?.folders), options);
   if (own === undefined)
     evidence.gaps.push({
       what: t`no client certificate of ${profile.name} is on this computer: its members were dialled without one`,
@@ -97,13 +108,21 @@ export async function inspectEndpoints(
   given: EndpointOptions,
   options: InspectOptions,
 ): Promise<Inspection> {
-  // An empty text of the form means none, whatever the shell has.
-  const files = {
-    cacert: given.cacert ?? io.environment.ETCDCTL_CACERT,
-    cert: given.cert ?? io.environment.ETCDCTL_CERT,
-    key: given.key ?? io.environment.ETCDCTL_KEY,
-  };
-  const secure = Object.values(files).some((path) => path !== undefined && path !== '');
+  const what = { door: 'endpoints', files: getFiles(io, given) } as const;
+  const evidence = await connectAndGather(io, what, await locateEndpoints(io, given), options);
+  return (await loadDiagnosis()).diagnoseEvidence(evidence);
+}
+
+/** An empty text of the form means none, whatever the shell has. */
+const getFiles = ({ environment }: CommandIo, given: EndpointOptions) => ({
+  cacert: given.cacert ?? environment.ETCDCTL_CACERT,
+  cert: given.cert ?? environment.ETCDCTL_CERT,
+  key: given.key ?? environment.ETCDCTL_KEY,
+});
+
+/** @throws WizardError `usage` */
+export async function locateEndpoints(io: CommandIo, given: EndpointOptions): Promise<MemberHosts> {
+  const secure = Object.values(getFiles(io, given)).some((path) => path !== undefined && path !== '');
   const text = given.endpoints || io.environment.ETCDCTL_ENDPOINTS;
   const endpoints = text || given.ssh.length === 0 ? parseEndpoints(text || '127.0.0.1:2379', secure) : [];
   const tried = await findRunningMembers(
@@ -119,8 +138,7 @@ export async function inspectEndpoints(
       .filter(({ name, clientUrl }) => !named.has(name) && (isLocalEndpoint(clientUrl) || folders.has(name)))
       .map(({ name }) => [name, createLocalTransport(name)] as const),
   );
-  const evidence = await connectAndGather(io, { door: 'endpoints', members, files, folders }, hosts, here, options);
-  return (await loadDiagnosis()).diagnoseEvidence(evidence);
+  return { members, folders, hosts, here };
 }
 
 /** Names endpoints after the embedded members that serve them, and adds embedded members without an endpoint. */
@@ -145,14 +163,13 @@ function matchEmbeddedMembers(
 
 const loadDiagnosis = () => import('./diagnosis.ts');
 
-/** @param here transports to members on this machine */
-async function connectAndGather(
+/** Connects to the hosts for the time of the work, and reports the progress. A host that cannot be reached is its error. */
+export function withHosts<T>(
   io: CommandIo,
-  what: InspectionScope,
-  hosts: readonly ConnectHost[],
-  here: ReadonlyMap<string, Transport>,
-  { access, interaction, emit, signal, timeout, before }: InspectOptions,
-): Promise<Evidence> {
+  { hosts, here }: Pick<MemberHosts, 'hosts' | 'here'>,
+  { access, interaction, emit, signal }: InspectOptions,
+  work: (opened: ReadonlyMap<string, Transport | WizardError>) => Promise<T>,
+): Promise<T> {
   const states = { connecting: 'running', connected: 'done', failed: 'failed' } as const;
   const connectOptions: ConnectOptions = {
     ...buildConnectOptions(io, interaction, signal, access),
@@ -162,10 +179,24 @@ async function connectAndGather(
   };
   return withTransports(hosts, connectOptions, (opened) => {
     if (signal.aborted) throw new WizardError('interrupted', 'Interrupted.');
+    return work(new Map([...here, ...opened]));
+  });
+}
+
+function connectAndGather(
+  io: CommandIo,
+  what: InspectionScope,
+  located: MemberHosts,
+  options: InspectOptions,
+): Promise<Evidence> {
+  const { emit, signal, timeout, before } = options;
+  return withHosts(io, located, options, (hosts) => {
     const gathered = gatherEvidence({
       ...what,
+      members: located.members,
+      folders: located.folders,
       environment: io.environment,
-      hosts: new Map([...here, ...opened]),
+      hosts,
       emit,
       signal,
       limitMs: timeout * 1000,

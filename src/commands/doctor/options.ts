@@ -16,6 +16,8 @@ export interface DoctorOptions extends AccessOptions, EndpointOptions {
   timeout: number;
   /** Fixes the findings after the plan is confirmed, and inspects again. */
   fix?: boolean;
+  /** Follows the members' logs while the user runs a client. */
+  watch?: boolean;
   /** Path of the support bundle. */
   bundle?: string;
 }

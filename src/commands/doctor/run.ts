@@ -17,6 +17,7 @@ const ENDPOINTS_EXAMPLE =
 export async function runDoctor(io: CommandIo, profile: string | undefined, options: DoctorOptions): Promise<number> {
   assertOptionsFit(profile, options);
   const { endpoints, cacert, cert, key, ssh, explain, explainFile, bundle } = options;
+  if (options.watch) return watch(io, profile, options);
   if (bundle !== undefined) await (await import('./bundle.ts')).assertPathFree(bundle);
   if (explain !== undefined || explainFile !== undefined) return explainLog(io, options);
   if (profile !== undefined) return diagnoseProfile(io, profile, options);
@@ -45,6 +46,16 @@ function assertOptionsFit(profile: string | undefined, options: DoctorOptions): 
   };
   if (explain !== undefined && explainFile !== undefined)
     refuse(t`Either --explain or --explain-file, not both.`, undefined, 'etcd-wizard doctor --explain-file etcd.log');
+  const other = Object.entries({ explain, 'explain-file': explainFile, fix, bundle }).find(([, value]) => value);
+  if (options.watch && other !== undefined)
+    refuse(t`Either --watch or ${`--${other[0]}`}, not both.`, undefined, 'etcd-wizard doctor homelab --watch');
+  if (options.watch && profile === undefined && endpoints === undefined && ssh.length === 0)
+    refuse(
+      t`--watch needs a profile, or the members’ hosts.`,
+      undefined,
+      'etcd-wizard doctor homelab --watch',
+      'etcd-wizard doctor --watch --ssh pi@10.0.11.1 --ssh pi@10.0.21.1',
+    );
   if (fix && profile === undefined)
     refuse(
       t`--fix needs a profile.`,
@@ -82,6 +93,13 @@ async function explainLog(io: CommandIo, { explain = '', explainFile, bundle }: 
   const isClear = diagnosis.findings.length === 0 && diagnosis.unknown.lines.length === 0;
   const next = isClear ? [] : suggestCommands(evidence, await listSavedClusters(io));
   return printReport(io, { evidence, diagnosis: nameCluster(diagnosis, next), next, bundle });
+}
+
+async function watch(io: CommandIo, name: string | undefined, options: DoctorOptions): Promise<number> {
+  const { openProfile } = await import('../../profile/store.ts');
+  const target = name === undefined ? options : { name, profile: (await openProfile(io, name)).profile };
+  const { createInspectOptions } = await import('./inspect-options.ts');
+  return (await import('./watch.ts')).runWatch(io, target, await createInspectOptions(io, options));
 }
 
 async function diagnoseProfile(io: CommandIo, name: string, options: DoctorOptions): Promise<number> {

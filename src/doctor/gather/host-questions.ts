@@ -18,6 +18,15 @@ export const FILE_FLAGS: readonly [role: FileRole, flag: string, secret?: true][
 
 export type Question = readonly [kind: string, value: string, ...more: string[]];
 
+/** Questions are tab-separated lines; real paths contain neither tabs nor line breaks. */
+export const encodeQuestions = (questions: readonly Question[]): Buffer =>
+  Buffer.from(
+    [...questions, ['end', '']]
+      .filter((words) => words.every((word) => !/[\t\n\r\0]/.test(word)))
+      .map((words) => `${words.join('\t')}\n`)
+      .join(''),
+  );
+
 export interface InspectionTarget {
   etcd?: EtcdInstance;
   others: readonly EtcdInstance[];
@@ -101,20 +110,23 @@ function listLogQuestions({ etcd, others, found }: InspectionTarget): Question[]
     (each) =>
       !each.process && each.manager && !each.manager.isIdle && (etcd === undefined || isConflicting(etcd, each)),
   );
-  const asked = [...(etcd ? [etcd] : []), ...failing].flatMap(({ process, manager, effective }): Question[] => {
-    const outputs = effective.settings.find(({ flag }) => flag === 'log-outputs')?.value.split(',') ?? [];
-    const files = [
-      process?.output ?? '',
-      ...(manager?.launch.logFiles ?? []),
-      ...outputs.filter((path) => path.startsWith('/')),
-    ];
-    return [
-      ...listJournalQuestions(manager),
-      ...[...new Set(files)].filter(Boolean).map((path): Question => ['log', path]),
-    ];
-  });
+  const asked = [...(etcd ? [etcd] : []), ...failing].flatMap(listOwnLogs);
   const kubelet = found.kubelet || found.managers.some(({ kind }) => kind === 'static-pod');
   return [...asked, ...(kubelet ? [['journal', 'kubelet.service', 'words:etcd'] as const] : [])];
+}
+
+/** Where an etcd instance logs. */
+export function listOwnLogs({ process, manager, effective }: EtcdInstance): Question[] {
+  const outputs = effective.settings.find(({ flag }) => flag === 'log-outputs')?.value.split(',') ?? [];
+  const files = [
+    process?.output ?? '',
+    ...(manager?.launch.logFiles ?? []),
+    ...outputs.filter((path) => path.startsWith('/')),
+  ];
+  return [
+    ...listJournalQuestions(manager),
+    ...[...new Set(files)].filter(Boolean).map((path): Question => ['log', path]),
+  ];
 }
 
 function listJournalQuestions(manager: EtcdInstance['manager']): Question[] {

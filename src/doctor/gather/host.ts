@@ -16,7 +16,16 @@ import type { Transport } from '../../hosts/transport.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
 import { buildDataDir, buildKeyFile, buildPublicFile, FileReport } from './host-files.ts';
 import { parseLogs } from './host-logs.ts';
-import { getTestUser, type InspectionTarget, listFiles, listQuestions, locateSetting } from './host-questions.ts';
+import {
+  encodeQuestions,
+  getTestUser,
+  type InspectionTarget,
+  listFiles,
+  listOwnLogs,
+  listQuestions,
+  locateSetting,
+  type Question,
+} from './host-questions.ts';
 import { DEFAULT_QUESTIONS } from './lookups.ts';
 import { buildMemberEvidence, describeOther } from './member-evidence.ts';
 
@@ -34,6 +43,8 @@ export interface HostEvidence {
   member: MemberEvidence;
   lines: LogLine[];
   gaps: Evidence['gaps'];
+  /** Where the member logs. */
+  logs?: Question[];
 }
 
 const FILES_TIMEOUT_MS = 30_000;
@@ -98,7 +109,7 @@ export async function gatherHost(
     else if (getTestUser(etcd) !== undefined && seen.testedUser === undefined)
       gap(t`could not check whether etcd’s user can read its files`);
     if (etcd.process?.isEnvironmentHidden) gap(t`reading the environment of the etcd process requires root access`);
-    return { member, lines: collectLines(seen, name, etcd.process !== undefined, gap), gaps };
+    return { member, lines: collectLines(seen, name, etcd.process !== undefined, gap), gaps, logs: listOwnLogs(etcd) };
   } catch (thrown) {
     const error = asWizardError(thrown);
     if (error.code === 'interrupted') throw error;
@@ -128,13 +139,8 @@ async function inspect(
 /** @throws WizardError `remote` if the script did not finish */
 async function inspectFiles(transport: Transport, target: InspectionTarget, signal: AbortSignal): Promise<FileReport> {
   const label = t`inspect etcd’s files and logs`;
-  const input = listQuestions(target)
-    // Questions are tab-separated lines; real paths contain neither tabs nor line breaks.
-    .filter((words) => words.every((word) => !/[\t\n\r\0]/.test(word)))
-    .map((words) => `${words.join('\t')}\n`)
-    .join('');
   const { stdout, stderr } = await transport.exec(BOOT, {
-    input: scriptThenInput(DOCTOR_FILES_SCRIPT, Buffer.from(`${input}end\t\n`)),
+    input: scriptThenInput(DOCTOR_FILES_SCRIPT, encodeQuestions(listQuestions(target))),
     privileged: transport.privilege !== 'none',
     timeoutMs: FILES_TIMEOUT_MS,
     signal,

@@ -1,0 +1,226 @@
+/** `doctor --watch`: follows the members' logs while the user runs a client, and says which client was rejected and why. */
+import { cleanLine } from '../../base/clean.ts';
+import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { nameProgram } from '../../base/program-name.ts';
+import { quote } from '../../base/quote.ts';
+import type { Evidence } from '../../doctor/evidence.ts';
+import { followLogs } from '../../doctor/gather/follow-logs.ts';
+import { gatherHost, type HostEvidence } from '../../doctor/gather/host.ts';
+import { formatOrigin, type Rejection, RejectionLog, toFinding } from '../../doctor/rejections.ts';
+import { command, head, type ReportSection, text } from '../../doctor/report-sections.ts';
+import type { Diagnosis } from '../../doctor/types.ts';
+import { formatDiagnosis } from '../../frontends/doctor-text.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { resolveAddresses } from '../app/importable.ts';
+import { formatLogin, listConsumers } from './find-clients.ts';
+import { type InspectOptions, locateEndpoints, locateProfile, type MemberHosts, withHosts } from './inspect.ts';
+import type { EndpointOptions } from './options.ts';
+
+/** After the first rejection, so that the client's tries on the other members count as one. Hosts report every second. */
+const SETTLE_MS = 1500;
+/** Clients in the short answer. */
+const MAX_SHOWN = 2;
+
+/** @param name the profile as the user typed it */
+export type WatchTarget = { name: string; profile: Profile } | EndpointOptions;
+
+export interface WatchOptions extends InspectOptions {
+  /** The logs of these members are being followed: the user can run the client. */
+  onReady(members: readonly string[]): void;
+  /** A connection that does not end the watch. */
+  onNote(text: string): void;
+}
+
+export interface WatchResult {
+  diagnosis: Diagnosis;
+  next: string[];
+  members: string[];
+  seconds: number;
+  rejections: Rejection[];
+  /** Members have rejected each other. */
+  hasOwn: boolean;
+  /** SSH login of the first rejected client's host, if it is known. */
+  login?: string;
+}
+
+/**
+ * Ends at the first rejection of a client, after `options.timeout` seconds, or when the signal aborts.
+ * @throws WizardError `remote` if no log is readable; `interrupted` before the watch has begun
+ */
+export async function watchClients(io: CommandIo, target: WatchTarget, options: WatchOptions): Promise<WatchResult> {
+  const located = 'profile' in target ? locateProfile(target.profile) : await locateEndpoints(io, target);
+  const known = [...located.hosts, ...('profile' in target ? listConsumers(target.profile) : [])];
+  const addresses = await Promise.all(
+    known.map(async ({ address, name }) => (await resolveAddresses(address)).map((each) => [each, name] as const)),
+  );
+  const seen = await withHosts(io, located, options, async (opened) => {
+    const { sources, evidence } = await findLogs(located, opened, options);
+    const log = new RejectionLog({ evidence, names: new Map(addresses.flat()) });
+    const watched = await follow(sources, log, evidence.gaps, options);
+    const gaps = evidence.gaps.map(({ host, what }) => cleanLine(`${host}: ${what}`));
+    if (watched.members.length > 0) return { ...watched, gaps, rejections: log.list(), hasOwn: log.hasOwn };
+    if (options.signal.aborted) throw new WizardError('interrupted', 'Interrupted.');
+    throw new WizardError('remote', t`No member’s log can be read.`, {
+      why: gaps.join(' ') || t`The logs are read over SSH: add --ssh USER@HOST for each member.`,
+      next: [formatCheck(target)],
+    });
+  });
+  const { gaps, ...result } = seen;
+  const [first] = seen.rejections;
+  const host = known.find(({ name }) => name === first?.name);
+  const login = first && (host ? formatLogin(host) : first.address);
+  const test = login === undefined ? 'etcd-wizard doctor --client FILE' : `etcd-wizard doctor --ssh ${quote(login)}`;
+  return {
+    ...result,
+    login,
+    diagnosis: { findings: seen.rejections.map(toFinding), harmless: [], unknown: { lines: [], gather: [] }, gaps },
+    next: [seen.hasOwn && first === undefined ? formatCheck(target) : test],
+  };
+}
+
+const formatCheck = (target: WatchTarget): string =>
+  'profile' in target
+    ? `etcd-wizard doctor ${quote(target.name)}`
+    : [
+        'etcd-wizard doctor',
+        ...(target.endpoints ? [`--endpoints ${quote(target.endpoints)}`] : []),
+        ...target.ssh.map((each) => `--ssh ${quote(each)}`),
+      ].join(' ');
+
+type LogSource = HostEvidence & { transport: Transport };
+
+/** Dials no member: they would log these connections as rejected. */
+async function findLogs(
+  { members }: MemberHosts,
+  opened: ReadonlyMap<string, Transport | WizardError>,
+  { signal }: InspectOptions,
+): Promise<{ sources: LogSource[]; evidence: Evidence }> {
+  const gaps: Evidence['gaps'] = [];
+  const looks = await Promise.all(
+    [...opened].map(async ([name, transport]) => {
+      if (transport instanceof WizardError) {
+        gaps.push({ host: name, what: t`no SSH connection: ${transport.message}` });
+        return [];
+      }
+      const look = await gatherHost(transport, members.find((each) => each.name === name) ?? { name }, { signal });
+      if (look.member.process === undefined) gaps.push({ host: name, what: t`etcd is not running` });
+      return { ...look, transport };
+    }),
+  );
+  const all = looks.flat();
+  const found = { members: all.map(({ member }) => member), lines: all.flatMap(({ lines }) => lines) };
+  return {
+    sources: all.filter(({ member }) => member.process !== undefined),
+    evidence: { door: 'endpoints', at: Date.now(), ...found, dials: [], lookups: [], gaps },
+  };
+}
+
+/** @returns the members whose logs were followed, and for how long */
+async function follow(
+  sources: readonly LogSource[],
+  log: RejectionLog,
+  gaps: Evidence['gaps'],
+  { signal: given, timeout, onReady, onNote }: WatchOptions,
+): Promise<{ members: string[]; seconds: number }> {
+  const end = new AbortController();
+  const signal = AbortSignal.any([given, end.signal]);
+  const timers: NodeJS.Timeout[] = [];
+  const endIn = (ms: number) => timers.push(setTimeout(() => end.abort(), Math.min(ms, 2 ** 31 - 1)));
+  const members: string[] = [];
+  const starting = new Set(sources);
+  let began = Date.now();
+  const settle = (source: LogSource) => {
+    if (!starting.delete(source) || starting.size > 0 || members.length === 0 || signal.aborted) return;
+    began = Date.now();
+    endIn(timeout * 1000);
+    onReady(members.sort());
+  };
+  const followOne = async (source: LogSource) => {
+    const { name } = source.member;
+    try {
+      await followLogs(source.transport, {
+        name,
+        logs: source.logs ?? [],
+        seconds: Math.ceil(timeout) + 30,
+        signal,
+        onReady() {
+          members.push(name);
+          settle(source);
+        },
+        onLine(line) {
+          const rejection = log.add(line);
+          if (rejection?.count !== 1) return;
+          if (rejection.reason.isVague) onNote(t`${formatOrigin(rejection)} connected to ${name} and hung up.`);
+          else endIn(SETTLE_MS);
+        },
+      });
+      if (!members.includes(name)) gaps.push({ host: name, what: t`etcd’s log was not found, or needs root access` });
+    } catch (thrown) {
+      if (!signal.aborted) gaps.push({ host: name, what: asWizardError(thrown).message });
+    }
+    settle(source);
+  };
+  await Promise.all(sources.map(followOne));
+  for (const timer of timers) clearTimeout(timer);
+  return { members, seconds: Math.round((Date.now() - began) / 1000) };
+}
+
+/** The answer without the next step, which the app offers by a key. */
+export function describeWatch({ diagnosis, members, seconds, hasOwn }: WatchResult, full: boolean): ReportSection[] {
+  const { findings, gaps } = diagnosis;
+  const shown = full ? findings : findings.slice(0, MAX_SHOWN);
+  const silence = [
+    head('unknown', t`${formatList(members)} rejected no client in ${seconds} s`),
+    text(
+      t`If your client failed meanwhile, it never got to the TLS handshake (wrong address or port, a firewall, unreadable files), or failed in a way that etcd does not log.`,
+    ),
+  ];
+  const notes = [
+    ...(shown.length < findings.length ? [t`… and ${findings.length - shown.length} more`] : []),
+    ...(hasOwn ? [t`Members also reject each other or their own gateway: the cluster itself has a fault.`] : []),
+    ...gaps.map((gap) => t`Not watched: ${gap}`),
+  ];
+  return [
+    ...(findings.length === 0 ? silence : []),
+    ...shown.flatMap(({ title, evidence, explanation }) => [
+      head('bad', title),
+      ...[...evidence, explanation].map((each) => text(each)),
+    ]),
+    ...notes.map((each) => text(each, undefined, true)),
+  ];
+}
+
+/** @returns 0 no client was rejected, 5 one was */
+export async function runWatch(io: CommandIo, target: WatchTarget, options: InspectOptions): Promise<number> {
+  const result = await watchClients(io, target, {
+    ...options,
+    onReady: (members) =>
+      io.err(t`Run your client now. Watching ${formatList(members)} for ${options.timeout} s; Ctrl-C stops.`),
+    onNote: (note) => io.err(note),
+  });
+  const { diagnosis, next, members, seconds, rejections, login } = result;
+  if (io.flags.json) {
+    const rejected = rejections.map(({ reason, ...rest }) => ({ id: reason.id, ...rest }));
+    io.out(formatJsonLine({ ...diagnosis, matrices: [], next, watch: { members, seconds, rejections: rejected } }));
+  } else {
+    const step = [
+      text(
+        login !== undefined
+          ? t`Next, find its configuration file and test it:`
+          : result.hasOwn
+            ? t`Next, check the cluster:`
+            : t`Next, test its configuration file (add --ssh USER@HOST if it is on another host):`,
+      ),
+      ...next.map((each) => command(nameProgram(each, io.environment))),
+    ];
+    const cells = io.stdout.isTTY ? Math.min(io.stdout.columns ?? 80, 110) - 1 : undefined;
+    for (const line of formatDiagnosis([...describeWatch(result, io.flags.verbose), ...step], [], cells))
+      io.out(line, 'as-is');
+  }
+  return rejections.length > 0 || result.hasOwn ? EXIT.findings : EXIT.ok;
+}
