@@ -7,6 +7,7 @@
  * Of keys only the public key leaves the host, derived there by openssl. A private key in a certificate file is cut out, and a file that
  * might hide one is not sent.
  */
+import { BLOCK_DEVICES } from './block-devices.ts';
 import { IS_READ_ONLY } from './read-only.ts';
 import { AS_OWNER, HIDDEN, PLACED, SHELL_HELPERS } from './shell-helpers.ts';
 
@@ -139,15 +140,16 @@ key_file() {
   fi
 }
 ${IS_READ_ONLY}
+${BLOCK_DEVICES}
 data_folder() {
   look folder
   there=$?
   up=$place
   while [ ! -d "$up" ] && [ -n "$up" ]; do up=\${up%/*}; done
   while IFS=' ' read -r source point type rest; do
-    case $place/ in "\${point%/}"/*) found=$type device=\${source##*/} ;; esac
+    case $place/ in "\${point%/}"/*) found=$type device=$source ;; esac
   done </proc/mounts
-  devices="$devices \${device-}"
+  devices="$devices $(block_devices "\${up:-/}" "\${device-}" 2>/dev/null)"
   [ -z "$inside" ] || found=$(stat -f -c %T "\${up:-/}" 2>/dev/null)
   say room "$path" "$(stat -f -c '%S %a %c %d' "\${up:-/}" 2>/dev/null)" "$found"
   [ -n "$inside" ] || ! is_read_only "\${up:-/}" || say readonly "$path"
@@ -189,9 +191,12 @@ kernel_log() {
   say log kernel kernel
   { if has journalctl && [ -d /run/systemd/system ]; then journal -k -b -n 5000; else dmesg 2>/dev/null; fi
     tail -n 2000 /var/log/audit/audit.log 2>/dev/null | grep '^type=AVC'; } |
-    grep -i -E '(Killed process|Out of memory|oom|denied).*etcd|etcd.*(oom|denied)|I/O error|Remounting filesystem read-only|EXT4-fs error|mmc[0-9]: .*(error|timeout)' |
-    # A loop device is a disk image, such as a snap. Its errors matter only if the data is on it.
-    awk -v used="$devices " '!match($0, /loop[0-9]+/) || index(used, " " substr($0, RSTART, RLENGTH) " ")' | tail -n 40 | packed
+    # A disk error counts only if it names a device that holds the data.
+    awk -v used=" $devices " '{ text = tolower($0) }
+      text ~ /(killed process|out of memory|oom|denied).*etcd|etcd.*(oom|denied)/ { print; next }
+      text ~ /i\\/o error|remounting filesystem read-only|ext4-fs error|mmc[0-9]: .*(error|timeout)/ {
+        for (n = split($0, words, /[^A-Za-z0-9_-]+/); n > 0; n--) if (words[n] != "" && index(used, " " words[n] " ")) { print; next }
+      }' | tail -n 40 | packed
 }
 
 exec 3<&0 </dev/null

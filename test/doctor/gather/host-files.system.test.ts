@@ -1,7 +1,7 @@
 /** The doctor's file script in real shells; no private key may leave the host. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildKeyFile, buildPublicFile, FileReport } from '../../../src/doctor/gather/host-files.ts';
@@ -203,16 +203,52 @@ describe.each(shells())('the doctor’s file script under $name', ({ use }) => {
   );
 });
 
-it('leaves out kernel errors of a disk image that does not hold the data', async () => {
-  const card = 'EXT4-fs error (device mmcblk0p2): ext4_find_entry:1583: reading directory lblock 0';
-  const image = 'I/O error, dev loop977, sector 0 op 0x0:(READ)';
-  // Fakes of the two programs that print the kernel's log.
-  mkdirSync(join(folder, 'bin'));
+it.each([
+  ['a partition of an SD card', 'mmc_host/mmc1/mmc1:0001/block/mmcblk1/mmcblk1p2', ['mmcblk1p2', 'mmcblk1,', 'mmc1:']],
+  ['a logical volume on a RAID', 'virtual/dm-1', ['(dm-1)', 'sdb,']],
+  ['no known device', 'none', []],
+])('reports kernel errors only for the storage that holds the data: %s', async (_, device, expected) => {
+  const killed = 'Out of memory: Killed process 812 (etcd)';
+  const errors = [
+    'EXT4-fs error (device mmcblk1p2): ext4_find_entry:1583: reading directory lblock 0',
+    'EXT4-fs error (device mmcblk1p1): ext4_find_entry:1583: reading directory lblock 0',
+    'I/O error, dev mmcblk1, sector 8 op 0x1:(WRITE)',
+    'mmc1: Timeout waiting for hardware interrupt.',
+    'mmc0: error -110 whilst initialising SDIO card',
+    'EXT4-fs (dm-1): Remounting filesystem read-only',
+    'EXT4-fs (dm-10): Remounting filesystem read-only',
+    'I/O error, dev sdb, sector 64 op 0x0:(READ)',
+    'I/O error, dev sdc, sector 64 op 0x0:(READ)',
+    'I/O error, dev loop0, sector 0 op 0x0:(READ)',
+  ];
+  const root = temporary();
+  const put = (path: string, text = '') => {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), text, { mode: 0o755 });
+  };
+  // A fake of sysfs, and of the programs that print the kernel's log.
+  put('mmc_host/mmc1/mmc1:0001/block/mmcblk1/mmcblk1p2/partition');
+  put('scsi/sdb/sdb1/partition');
+  for (const [upper, lower] of [
+    ['virtual/dm-1', 'virtual/md0'],
+    ['virtual/md0', 'scsi/sdb/sdb1'],
+  ] as const) {
+    mkdirSync(join(root, upper, 'slaves'), { recursive: true });
+    symlinkSync(join(root, lower), join(root, upper, 'slaves', basename(lower)));
+  }
+  put(
+    'bin/readlink',
+    `#!/bin/sh\ncase $2 in /sys/*) set -- -f '${join(root, device)}' ;; esac\nPATH=/usr/bin:/bin exec readlink "$@"\n`,
+  );
   for (const name of ['dmesg', 'journalctl'])
-    writeFileSync(join(folder, 'bin', name), `#!/bin/sh\necho '${image}'; echo '${card}'\n`, { mode: 0o755 });
-  const undo = prependPath(join(folder, 'bin'));
+    put(`bin/${name}`, `#!/bin/sh\ncat <<'END'\n${[killed, ...errors].join('\n')}\nEND\n`);
+  const undo = prependPath(join(root, 'bin'));
   const input = scriptThenInput(DOCTOR_FILES_SCRIPT, Buffer.from(`data\t${folder}\nkernel\t\nend\t\n`));
   const { stdout } = await createLocalTransport('pi1').exec(BOOT, { input }).finally(undo);
+  rmSync(root, { recursive: true });
   const { logs } = new FileReport(parseFactReport(stdout.toString('latin1')).records);
-  expect(logs.map(({ data }) => gunzipSync(data).toString())).toEqual([`${card}\n`]);
+  expect(logs.flatMap(({ data }) => gunzipSync(data).toString().trimEnd().split('\n'))).toEqual([
+    killed,
+    ...errors.filter((line) => expected.some((name) => line.includes(name))),
+  ]);
 });
