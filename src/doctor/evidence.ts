@@ -30,6 +30,8 @@ export interface Evidence {
   door: EvidenceSource;
   /** In a pasted log; members have their own. */
   manager?: Manager;
+  /** The client that a pasted text is about, by its configuration or by the wording of its errors. */
+  program?: { id: string; name: string };
   /** Epoch milliseconds, this computer's clock. */
   at: number;
   /** Last successful replay, same clock. Once the cluster is healthy, older log lines are outdated. */

@@ -10,6 +10,7 @@ import { diagnose } from './diagnose.ts';
 import type { ClientEvidence, Evidence, FileEvidence, LogLine, Manager, ManagerKind } from './evidence.ts';
 import { fillCommands } from './fix/commands.ts';
 import { listSurroundings } from './fix/surroundings.ts';
+import { recognizeClient } from './log/client-program.ts';
 import { LogCollector, type LogOrigin } from './log/lines.ts';
 import { detectManager } from './log/manager.ts';
 import { readPastedMembers } from './log/pasted-settings.ts';
@@ -95,8 +96,10 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
   }
   const happened = lines.filter((line) => !expected.has(line));
   const members = addListedMembers(addAddresses(readPastedMembers(paste, manager), printed), printed);
+  const program = recognizeClient(happened);
   const evidence: Evidence = {
     door: 'lines',
+    ...(program && { program }),
     ...(manager && { manager }),
     // The last line's time stands for the present.
     at: lines.reduce((last, { at = 0 }) => Math.max(last, at), 0) || now,
