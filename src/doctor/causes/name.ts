@@ -4,16 +4,16 @@ import { isValidForHost } from '../../pki/hostname.ts';
 import { normalizeIp } from '../../pki/ip.ts';
 import { isPeerAccepted } from '../../plan/peer-sources.ts';
 import { anyCaseOf } from '../any-of.ts';
-import type { Evidence, MemberEvidence } from '../evidence.ts';
+import type { DialAnswers, Evidence, MemberEvidence } from '../evidence.ts';
 import { refusedUsageOf } from '../refused-usage.ts';
 import { getHostTime } from '../rules/clocks.ts';
 import { getPeerUrls, getSettingValue, isFlagOn, isIpAddress, isLoopback } from '../rules/evidence-queries.ts';
 import { ofMembers } from '../rules/frame.ts';
 import {
+  findServerCertificate,
   getPeerClientCertificate,
   hasClientAuth,
   locate,
-  openCertificateFile,
   verifyHandshake,
 } from '../rules/handshakes.ts';
 import {
@@ -219,20 +219,26 @@ export const NAME = inFamily('name', [
 /** gRPC's code for "unavailable": the gateway could not reach its own port. */
 const UNAVAILABLE = 14;
 
+/** Depending on the release, a gateway that is refused reports that, or keeps retrying while the member is healthy. */
+const hasFailingGateway = ({ gateway, health }: DialAnswers): boolean =>
+  gateway?.code === UNAVAILABLE || (gateway?.status === 0 && health?.healthy === true);
+
 /**
  * The gateway dials its own client port with the server's certificate. Reported only if that failed, because etcdctl works
  * without it.
  */
 const detectRefusedGateway = ofMembers((member, evidence) => {
-  const held = openCertificateFile(member.files['server-cert'], member.name);
-  const gateway = evidence.dials.find(({ to, etcd }) => to === member.name && etcd?.gateway?.code === UNAVAILABLE);
-  if (held === undefined || gateway === undefined || !hasClientAuth(member, 'client')) return undefined;
+  const held = findServerCertificate(evidence, member, 'client');
+  const dials = evidence.dials.filter(({ to, port }) => to === member.name && port === 'client');
+  const failed = dials.find(({ etcd }) => etcd !== undefined && hasFailingGateway(etcd));
+  const verifies = hasClientAuth(member, 'client') || dials.some(({ asksCertificate }) => asksCertificate);
+  if (held === undefined || failed === undefined || !verifies) return undefined;
   const problems = verifyHandshake({ presented: held, purpose: 'client' }, getHostTime(evidence, member.name));
   if (getSettingValue(member, 'client-cert-file') !== '' || !problems.some(({ code }) => code === 'incompatible-usage'))
     return undefined;
   return {
-    text: t`${held.label} has only the usage ${held.certificates[0]?.extendedKeyUsage?.join(', ')}; etcd’s JSON gateway at ${gateway.url} cannot reach its own port (code ${UNAVAILABLE}).`,
-    values: { file: held.path ?? '' },
+    text: t`${held.label} has only the usage ${held.certificates[0]?.extendedKeyUsage?.join(', ')}; etcd’s JSON gateway at ${failed.url} cannot reach its own port.`,
+    values: locate(held),
   };
 });
 

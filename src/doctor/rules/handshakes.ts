@@ -104,7 +104,7 @@ export function hasClientAuth(member: MemberEvidence, port: 'client' | 'peer'): 
 }
 
 /** The certificate file; without SSH the certificate that the member sends. */
-function serverShown(
+export function findServerCertificate(
   evidence: Evidence,
   member: MemberEvidence,
   port: 'client' | 'peer',
@@ -123,7 +123,7 @@ export const simulateHandshakes = memoize((evidence: Evidence): Handshake[] => [
 
 function clientPort(evidence: Evidence, member: MemberEvidence): Handshake[] {
   const found: Handshake[] = [];
-  const presented = serverShown(evidence, member, 'client');
+  const presented = findServerCertificate(evidence, member, 'client');
   const ca = openCertificateFile(evidence.client?.ca, CLIENT);
   if (presented !== undefined && !hasAutoTls(member, 'client')) {
     const names = unique(
@@ -164,7 +164,7 @@ const asked = ({ dials }: Evidence, { name }: MemberEvidence): boolean =>
 
 /** Each other member dials the peer port. Both sides verify each other's certificate. */
 function peerPort(evidence: Evidence, acceptor: MemberEvidence): Handshake[] {
-  const presented = serverShown(evidence, acceptor, 'peer');
+  const presented = findServerCertificate(evidence, acceptor, 'peer');
   const others = evidence.members.filter(({ name }) => name !== acceptor.name);
   const verified = others.flatMap((dialler) => diallerOf(evidence, dialler, acceptor, presented));
   const roots = openCertificateFile(acceptor.files['peer-ca'], acceptor.name);

@@ -53,6 +53,15 @@ export function explainUnknownAuthority(
         t`"${root.subject}" is also trusted by other hosts but signed no certificate here directly: the CA between it and "${leaf.subject}" is missing in ${presented.label}.`,
       ],
     });
+  const shared = findSharedCa(evidence, handshake);
+  if (shared !== undefined)
+    return make('intermediate-missing', {
+      certainty: 'likely',
+      text: [
+        t`The client and etcd both trust "${shared.subject}", but "${leaf.issuer}" signed ${presented.label} and is not sent with it.`,
+        more,
+      ],
+    });
   const beside = presented.certificates.find(
     ({ isCa, subject, issuer }) =>
       isCa && subject !== leaf.issuer && trusted.certificates.some((each) => each.subject === issuer),
@@ -63,6 +72,18 @@ export function explainUnknownAuthority(
       text: [more, t`${presented.label} includes the CA "${beside.subject}", which did not sign it.`],
     });
   return make('wrong-ca', { certainty: 'likely', text: [more, formatRefusal(handshake, problem)] });
+}
+
+/** The client's CA, if the server asks for certificates of that CA and not of its own issuer: then both ends have the right root. */
+function findSharedCa({ dials }: Evidence, handshake: Handshake): CertificateInfo | undefined {
+  const { presenter, presented, trusted, port, purpose } = handshake;
+  const last = presented.certificates.at(-1);
+  const accepted = dials.flatMap((dial) => (dial.to === presenter && dial.port === port && dial.acceptableCas) || []);
+  if (purpose !== 'server' || port !== 'client' || last === undefined || accepted.includes(last.issuer))
+    return undefined;
+  // If that CA signed another member's certificate directly, this one is more likely from elsewhere.
+  const issuers = dials.flatMap((dial) => (dial.port === port && dial.chain[0]?.issuer) || []);
+  return trusted?.certificates.find(({ subject }) => accepted.includes(subject) && !issuers.includes(subject));
 }
 
 /** A CA that several hosts trust although it signed none of the presented certificates: it signs other CAs. */
