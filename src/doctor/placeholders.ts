@@ -7,6 +7,7 @@ const NAMES: Readonly<Record<string, string>> = {
   ARCH: t`architecture`,
   CA: t`CA file`,
   'CA-FILE': t`CA file`,
+  CAKEY: t`CA key file`,
   CERTIFICATE: t`certificate file`,
   'CERTIFICATE-FILE': t`certificate file`,
   CONTAINER: t`container`,

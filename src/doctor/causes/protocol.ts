@@ -20,22 +20,20 @@ import { detectBalancer, PROXY_SAYS } from '../rules/proxies.ts';
 import { hasReleaseBefore } from '../rules/releases.ts';
 import { detectTlsInterception } from '../rules/trust.ts';
 import { onlyIf } from '../types.ts';
-import {
-  inFamily,
-  likely,
-  likelyInLine,
-  possible,
-  possibleInLine,
-  states,
-  statesInLine,
-  UPDATE_MEMBER,
-} from './family.ts';
+import { inFamily, likely, likelyInLine, possible, possibleInLine, states, statesInLine } from './family.ts';
 
 export { detectInvalidCipherSuites } from '../rules/protocol.ts';
 
 const PLAIN = /tls: (?:first record does not look like a TLS handshake|oversized record received)/;
 const ofPeer = ({ port, message }: LogLine): boolean =>
   port === 'peer' || /\bpeer(?:URL)?\b|^prober |member [0-9a-f]{12,16} |cannot get the version|on stream/.test(message);
+
+/** A member that dials a TLS port in plain HTTP gets no answer. */
+const isCutOffByPeer = judgeOnce((lines) =>
+  lines.some(
+    ({ side, port, error }) => side === 'dialler' && port === 'peer' && /EOF$|reset by peer|malformed HTTP/.test(error),
+  ),
+);
 
 /** A client for HTTP/2 says so of any answer in HTTP/1, which the peer port gives with TLS, too. */
 const FRAMES = /frame too large|error reading server preface/;
@@ -54,14 +52,21 @@ export const PROTOCOL = inFamily('protocol', [
     explanation: t`The peer URLs are stored in the cluster’s data: --initial-cluster counts at the first start only. If TLS is enabled later by editing flags, the ports use TLS while the members still dial http://. Change the peer URLs in the cluster (member update), one after another. The same happens when --initial-cluster has http for some members.`,
     confusedWith: { 'http-to-tls-port': t`If a client dials http on the client port, correct the client’s URL.` },
     lineRules: [
-      likely(PLAIN, { blames: 'other', when: ofPeer }),
+      likely(PLAIN, {
+        blames: 'other',
+        when: (line, _match, lines) => ofPeer(line) || (line.port === undefined && isCutOffByPeer(lines)),
+      }),
       likely(/http: server gave HTTP response to HTTPS client/, { blames: 'other', when: ofPeer }),
       likelyInLine(/malformed HTTP response "?\\*x15\\*x03/, { when: ofPeer }),
     ],
     observe: detectMixedPeerSchemes,
     leadsTo: ['http-to-tls-port', 'tls-to-http-port', 'cluster-id-mismatch'],
-    words: t`List the peer URLs of the cluster, change each to https with "member update", and restart the members one after another. The data is kept.`,
-    commands: ['etcdctl member list', UPDATE_MEMBER],
+    // Members that cannot reach each other have no quorum, so "member update" would time out if it came first.
+    words: [
+      t`First restore the quorum: set --listen-peer-urls back to the scheme that the other members dial (usually http://) and restart. Then, one member at a time, run "member update", set its peer URLs to https://, and restart it.`,
+      t`Keep the peer certificate settings on all members throughout. No data is lost.`,
+    ],
+    commands: ['etcdctl member list', 'etcdctl member update ID --peer-urls=https://ADDRESS:2380'],
     fixedBy: 'peer-tls',
   },
   {
@@ -84,7 +89,8 @@ export const PROTOCOL = inFamily('protocol', [
       // etcd up to 3.4 prints the same for both of its ports.
       likely(PLAIN, {
         blames: 'other',
-        when: (line) => line.side === 'acceptor' && line.port === undefined && !ofPeer(line),
+        when: (line, _match, lines) =>
+          line.side === 'acceptor' && line.port === undefined && !ofPeer(line) && !isCutOffByPeer(lines),
       }),
       // Both ends print this, and the line does not show which one did.
       possible(PLAIN, { blames: 'other', when: (line) => line.side === undefined && !ofPeer(line) }),

@@ -112,25 +112,31 @@ const COMMON_NAME_AT_GATEWAY =
 const IGNORED = /ignoring common name in gRPC-gateway proxy request/;
 const PREFIX = /^\s*["']?prefix["']?\s*[:=]\s*["']?(?<prefix>\/[\w./-]+)/;
 
+const ISSUE_WITHOUT_COMMON_NAME =
+  'openssl req -newkey rsa:2048 -nodes -keyout no-cn.key -subj /O=NAME | openssl x509 -req -CA CA-FILE -CAkey CAKEY -CAcreateserial -days 365 -out no-cn.pem';
+
 /** etcd ignores the common name there, since all requests come from its own client. */
 export const detectCommonNameAtGateway: Rule = ({ lines }) => {
   const isRefused = lines.some(({ raw }) => /user name is empty|insufficient credentials|code:? ?40[13]/i.test(raw));
   const refused = lines.filter(({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw) || (isRefused && IGNORED.test(raw)));
   const prefix = lines.flatMap(({ raw }) => PREFIX.exec(raw)?.groups?.prefix ?? [])[0];
-  const isOfApisix = lines.some(({ raw }) => /apisix/i.test(raw));
   if (refused.length === 0) return [];
+  const hasCommonName = refused.some(({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw));
   return {
-    title: t`etcd’s gateway takes no user from a certificate: this client needs a name and a password`,
+    title: hasCommonName
+      ? t`With authentication on, etcd’s JSON gateway refuses client certificates that have a Common Name`
+      : t`etcd’s gateway takes no user from a certificate: this client needs a name and a password`,
     text: refused.map(quoteLine).slice(0, 2),
     lines: refused,
     ...(prefix !== undefined && { values: { prefix } }),
     words: [
-      t`Through its gateway for HTTP and JSON etcd takes no user from a certificate: give this client the name and the password of a user of etcd. The certificate stays, for TLS.`,
-      isOfApisix
-        ? t`In APISIX these are "user" and "password" in the section etcd of conf/config.yaml.`
-        : t`That user needs a role for the keys of the client.`,
+      hasCommonName
+        ? t`Give the client a certificate without a Common Name (CN), and an etcd user name and password.`
+        : t`Give the client an etcd user name and password.`,
+      t`In their etcd sections, Patroni takes "username" and "password", and APISIX "user" and "password".`,
     ],
     commands: [
+      ...(hasCommonName ? [ISSUE_WITHOUT_COMMON_NAME] : []),
       'etcdctl --user root user add NAME',
       'etcdctl --user root role add NAME',
       'etcdctl --user root role grant-permission NAME readwrite --prefix=true {prefix}',
