@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { labObstacle } from '../scripts/prerequisites.mjs';
 import { certificates } from './certificates.ts';
+import { clients } from './clients.ts';
 import { diagnosis } from './diagnosis.ts';
 import { explain } from './explain.ts';
 import { firstEvening } from './first-evening.ts';
@@ -35,6 +36,7 @@ const PARTS: Record<string, Part> = {
   keys: { needsLab: false, measure: () => inFolder((home) => keys(30, home)) },
   explain: { needsLab: false, measure: () => inFolder((folder) => explain(3, folder)) },
   'restore-keys': { needsLab: false, measure: () => inFolder(restoreKeys) },
+  clients: { needsLab: false, measure: clients },
   evening: { needsLab: true, measure: firstEvening },
   diagnosis: { needsLab: true, measure: () => diagnosis(7) },
   cluster: { needsLab: true, measure: () => newCluster(5, 'present') },
@@ -78,7 +80,7 @@ ${new Date().toISOString().slice(0, 10)}, ${machine}
 ${table(rows)}
 
 ${await readFile(fileURLToPath(new URL('../../bench/doctor-quality.md', import.meta.url)), 'utf8')}`;
-console.log(`\n${text}`);
+console.log(`\n${asked.length === 0 ? text : table(rows)}`);
 for (const failure of failed) console.log(`not measured: ${failure}`);
 if (asked.length === 0 && failed.length === 0)
   await writeFile(fileURLToPath(new URL('../../docs/benchmarks.md', import.meta.url)), text);

@@ -22,6 +22,8 @@ export async function bundleProgram(source) {
     outfile,
     bundle: true,
     packages: 'external',
+    // A program that runs commands in its own process does so in English.
+    loader: { '.po': 'empty' },
     platform: 'node',
     target: 'node20',
     format: 'esm',

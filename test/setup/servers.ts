@@ -14,6 +14,8 @@ const PACKAGES = {
     ...['libgssapi-krb5-2', 'libkrb5-3', 'libk5crypto3', 'libkrb5support0', 'libcom-err2', 'libkeyutils1'],
   ],
   prometheus: ['prometheus'],
+  haproxy: ['haproxy', 'liblua5.3-0', 'libopentracing-c-wrapper0', 'libopentracing1', 'libpcre2-8-0', 'libssl3'],
+  nginx: ['nginx', 'libpcre2-8-0', 'libssl3'],
   patroni: [
     ...['patroni', 'python3-click', 'python3-colorama', 'python3-dateutil', 'python3-dnspython', 'python3-idna'],
     ...['python3-prettytable', 'python3-psutil', 'python3-six', 'python3-urllib3', 'python3-wcwidth', 'python3-yaml'],
@@ -42,12 +44,15 @@ const PACKAGES = {
 } as const;
 export type Server = keyof typeof PACKAGES;
 
-const FIRST: Record<Server, string> = {
-  unbound: 'usr/sbin/unbound',
-  bind: 'usr/sbin/named',
-  prometheus: 'usr/bin/prometheus',
-  patroni: 'usr/bin/patronictl',
-  nft: 'usr/sbin/nft',
+/** A command that shows whether it runs here. */
+const VERSION_COMMANDS: Record<Server, [program: string, argument: string]> = {
+  unbound: ['usr/sbin/unbound', '-V'],
+  bind: ['usr/sbin/named', '-V'],
+  prometheus: ['usr/bin/prometheus', '--version'],
+  haproxy: ['usr/sbin/haproxy', '-v'],
+  nginx: ['usr/sbin/nginx', '-v'],
+  patroni: ['usr/bin/patronictl', 'version'],
+  nft: ['usr/sbin/nft', '--version'],
 };
 
 export interface Unpacked {
@@ -75,8 +80,8 @@ export async function findServer(server: Server): Promise<Unpacked | undefined> 
         PYTHONPATH: join(folder, 'usr/lib/python3/dist-packages'),
       },
     };
-    const version = server === 'unbound' || server === 'bind' ? '-V' : server === 'patroni' ? 'version' : '--version';
-    await must(found.program(FIRST[server]), [version], { env: found.env });
+    const [program, argument] = VERSION_COMMANDS[server];
+    await must(found.program(program), [argument], { env: found.env });
     return found;
   } catch (error) {
     console.error(`${server} could not be fetched with apt or does not run here: its tests are skipped. ${error}`);

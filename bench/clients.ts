@@ -1,0 +1,110 @@
+/** The doctor with real clients and real TLS faults (test/doctor/clients). A complete run updates the tables in the docs. */
+import { spawnSync } from 'node:child_process';
+import { readFile, writeFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
+import type { Measurement } from '../test/doctor/clients/main.ts';
+import type { Result } from '../test/doctor/clients/matrix.ts';
+import { type Row, table, time } from './report.ts';
+
+const resolve = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+/** scripts/bench.mjs bundles the matrix into this folder. */
+const FOLDER = '.cache/clients';
+
+const count = <T>(items: readonly T[], test: (item: T) => boolean): number => items.filter(test).length;
+const share = (part: number, whole: number): string =>
+  `${part} of ${whole} (${((100 * part) / (whole || 1)).toFixed(1)} %)`;
+const formatTable = (head: string[], rows: (string | number)[][]): string =>
+  [`| ${head.join(' | ')} |`, `|${'---|'.repeat(head.length)}`, ...rows.map((row) => `| ${row.join(' | ')} |`)].join(
+    '\n',
+  );
+
+const listCells = (results: Result[]) => results.flatMap(({ cell }) => cell ?? []);
+const listControls = (results: Result[]) => results.flatMap(({ control }) => control ?? []);
+
+function listGoals({ results, times }: Measurement): Row[] {
+  const [cells, controls] = [listCells(results), listControls(results)];
+  const right = count(cells, ({ checked }) => checked.grade === 'right');
+  const wrong = count(cells, ({ output }) => output.grade === 'wrong');
+  const open = cells
+    .flatMap(({ output, withLog }) => [output, withLog])
+    .filter(({ grade }) => !/right|wrong/.test(grade));
+  const guided = count(open, ({ hasNextStep }) => hasNextStep);
+  const blamed = count(controls, ({ grade }) => grade === 'finding');
+  const fixes = cells.filter(({ fix }) => fix.grade !== 'words');
+  const working = count(fixes, ({ fix }) => fix.grade === 'works');
+  const shown = count(cells, ({ fix }) => fix.isShownInFull);
+  const row = (what: string, measured: string, bar: string, met: boolean): Row => ({ what, measured, bar, met });
+  const all = (what: string, part: number, whole: number) => row(what, `${part} of ${whole}`, 'all', part === whole);
+  return [
+    row('`doctor --client`: right', share(right, cells.length), 'at least 98 %', right >= 0.98 * cells.length),
+    row('… findings where the client works', `${blamed} of ${controls.length}`, 'none', blamed === 0),
+    all('… the client connects after the printed commands and edits', working, fixes.length),
+    all('… the answer has at most 8 lines and shows them', shown, cells.length),
+    row('… wall time on loopback', time(times), 'under 1 s', Math.max(...times) < 1000),
+    row(
+      '`doctor --explain`, client’s output: confidently wrong',
+      share(wrong, cells.length),
+      'at most 2 %',
+      wrong <= 0.02 * cells.length,
+    ),
+    all('… open answers that name one deciding step, with or without etcd’s log', guided, open.length),
+  ];
+}
+
+function formatDetails(results: Result[]): string {
+  const cells = listCells(results);
+  const inputs = { checked: 'the configuration', output: 'the client’s output', withLog: 'the output and etcd’s log' };
+  const byInput = (['checked', 'output', 'withLog'] as const).map((input) => [
+    inputs[input],
+    ...['right', 'undecided', 'missed', 'unknown', 'wrong'].map((grade) =>
+      count(cells, (cell) => cell[input].grade === grade),
+    ),
+  ]);
+  const byClient = [...new Set(results.map(({ client }) => client))].map((id) => {
+    const own = listCells(results.filter(({ client }) => client === id));
+    return [
+      id,
+      own.length,
+      count(own, ({ checked }) => checked.grade === 'right'),
+      ...['works', 'fails', 'words'].map((grade) => count(own, ({ fix }) => fix.grade === grade)),
+      ...['right', 'wrong'].map((grade) => count(own, ({ output }) => output.grade === grade)),
+    ];
+  });
+  return [
+    formatTable(['the doctor gets', 'right', 'undecided', 'missed', 'unknown', 'confidently wrong'], byInput),
+    formatTable(
+      [
+        'client',
+        'failures',
+        'configuration: right',
+        'fix works',
+        'fix fails',
+        'fix in words',
+        'output: right',
+        'output: confidently wrong',
+      ],
+      byClient,
+    ),
+  ].join('\n\n');
+}
+
+export async function clients(): Promise<Row[]> {
+  const { status } = spawnSync(process.execPath, [resolve(`${FOLDER}/main.mjs`)], { stdio: 'inherit' });
+  if (status !== 0) throw new Error(`the matrix ended with status ${status}`);
+  const measurement: Measurement = JSON.parse(await readFile(resolve(`${FOLDER}/results.json`), 'utf8'));
+  const goals = listGoals(measurement);
+  const details = formatDetails(measurement.results);
+  console.log(
+    `${await readFile(resolve(`${FOLDER}/misses.txt`), 'utf8')}\n${details}\n\nEach case: ${FOLDER}/captures`,
+  );
+  if (process.env.ETCD_WIZARD_TEST_CASES === undefined)
+    for (const page of ['bench/doctor-quality.md', 'docs/benchmarks.md'].map(resolve)) {
+      const section = `\n\n${table(goals)}\n\n${details}\n\n`;
+      const text = await readFile(page, 'utf8');
+      await writeFile(
+        page,
+        text.replace(/(?<=<!-- clients:begin .*-->)[\s\S]*(?=<!-- clients:end)/, () => section),
+      );
+    }
+  return goals;
+}

@@ -1,0 +1,158 @@
+/** Builds a fault for real: an etcd that all clients share, and a folder for each client. */
+import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { EtcdBinaries, EtcdVersion } from '../../setup/etcd.ts';
+import { must, type Running, sleep, start } from '../../setup/process.ts';
+import { type Certificates, convertKey, type KeyPair } from './certificates.ts';
+import { type Client, type Launch, PATH, type Settings } from './client.ts';
+import { FAULTS, type Fault } from './faults.ts';
+
+const PASSWORD = 'plum-orbit-71';
+/** Without a terminal no program can prompt. It ends with this process. */
+const DETACHED = ['--pdeathsig', 'KILL', 'setsid'];
+
+/** Each etcd has its own loopback address, so that all of them can use the standard ports. */
+export function locateMember(version: EtcdVersion, fault: Fault) {
+  const number = FAULTS.indexOf(fault) + (version === '3.4' ? 11 : 111);
+  return { address: `127.0.42.${number}`, name: `etcd${number}.example.test`, listen: `127.0.43.${number}` };
+}
+
+export interface Member {
+  version: EtcdVersion;
+  fault: Fault;
+  certificates: Certificates;
+  etcd: Running;
+}
+
+export async function startMember(
+  { version, fault, certificates }: Omit<Member, 'etcd'>,
+  binaries: EtcdBinaries,
+): Promise<Member> {
+  const { address, name } = locateMember(version, fault);
+  const sans = (fault.sans ?? ['name', 'address']).map((kind) => (kind === 'name' ? `DNS:${name}` : `IP:${address}`));
+  const subject = `/O=Example/CN=${sans.length > 0 ? 'etcd-server' : name}`;
+  const { certificate, key } = await certificates.issue('server', { subject, sans, ...fault.server });
+  const cwd = await mkdtemp(join(certificates.folder, 'member-'));
+  await writeFile(join(cwd, 'server.crt'), certificate);
+  await writeFile(join(cwd, 'server.key'), key);
+  const ca = await certificates.findCa('root');
+  const scheme = fault.isPlain ? 'http' : 'https';
+  const host = fault.isByAddress ? address : name;
+  const tls = ['cert-file=server.crt', 'key-file=server.key', `trusted-ca-file=${ca}`, 'client-cert-auth'];
+  const flags = [
+    ...['name=etcd1', 'data-dir=data', 'heartbeat-interval=100', 'election-timeout=500'],
+    ...[`listen-client-urls=${scheme}://${address}:2379`, `advertise-client-urls=${scheme}://${host}:2379`],
+    ...[`listen-peer-urls=${scheme}://${address}:2380`, `initial-advertise-peer-urls=${scheme}://${address}:2380`],
+    `initial-cluster=etcd1=${scheme}://${address}:2380`,
+    ...(fault.isPlain ? [] : tls.flatMap((flag) => [flag, `peer-${flag}`])),
+  ].map((flag) => `--${flag}`);
+  const env = { PATH, ...(process.arch === 'arm64' && { ETCD_UNSUPPORTED_ARCH: 'arm64' }) };
+  const etcd = start('setpriv', [...DETACHED, binaries.etcd, ...flags], { cwd, env, timeoutMs: 0 });
+  await etcd.until(/serving (insecure )?client (requests|traffic)/);
+  if (fault.hasAuth) {
+    const connection = [
+      `--endpoints=https://${address}:2379`,
+      `--cacert=${ca}`,
+      '--cert=server.crt',
+      '--key=server.key',
+    ];
+    const users = ['root', 'app'].flatMap((user) => [`user add ${user}:${PASSWORD}`, `user grant-role ${user} root`]);
+    for (const command of ['role add root', ...users, 'auth enable'])
+      await must(binaries.etcdctl, [...connection, ...command.split(' ')], { cwd, env });
+  }
+  return { version, fault, certificates, etcd };
+}
+
+export interface Case {
+  member: Member;
+  client: Client;
+  launch(settings: Settings): Launch | Promise<Launch>;
+  settings: Settings;
+  /** The path of the configuration. */
+  file: string;
+}
+
+const issueClient = (certificates: Certificates, holder: string, options: Fault['client']): Promise<KeyPair> =>
+  certificates.issue(holder, {
+    subject: '/O=Example/CN=app',
+    usages: 'clientAuth',
+    ...(options !== 'none' && options),
+  });
+
+/** Writes the configuration and the files that it names, and no others. */
+export async function writeCase(parts: Pick<Case, 'member' | 'client' | 'launch'>, folder: string): Promise<Case> {
+  const { client } = parts;
+  const { version, fault, certificates } = parts.member;
+  const { address, name, listen } = locateMember(version, fault);
+  const [scheme, host, port] = [
+    fault.scheme ?? 'https',
+    fault.isByAddress ? address : name,
+    fault.port ?? 2379,
+  ] as const;
+  const settings: Settings = { scheme, host, port, url: `${scheme}://${host}:${port}`, name, folder, listen };
+  await rm(folder, { recursive: true, force: true });
+  await mkdir(folder, { recursive: true });
+  const put = async (file: string, text: string): Promise<string> => {
+    await writeFile(join(folder, file), text, { mode: 0o600 });
+    return join(folder, file);
+  };
+  if (fault.hasAuth) settings.password = PASSWORD;
+  if (fault.ca !== 'none')
+    settings.ca = await put('ca.crt', await readFile(await certificates.findCa(fault.ca ?? 'root'), 'utf8'));
+  if (fault.client !== 'none') {
+    let { certificate, key } = await issueClient(certificates, 'client', fault.client);
+    if (fault.key === 'other') ({ key } = await issueClient(certificates, 'other', fault.client));
+    if (fault.key === 'encrypted' || fault.key === 'traditional') key = await convertKey(key, fault.key);
+    const isSwapped = fault.key === 'swapped';
+    if (client.hasCombinedFile)
+      settings.cert = await put('client.pem', isSwapped ? key + certificate : certificate + key);
+    else {
+      const paths = [await put('client.crt', certificate), await put('client.key', key)];
+      [settings.cert, settings.key] = isSwapped ? paths.reverse() : paths;
+    }
+  }
+  const lines = client.configure(settings).filter((line) => typeof line === 'string');
+  return { ...parts, settings, file: await put(client.file, `${lines.join('\n')}\n`) };
+}
+
+/** Puts files that work beside the case's own. */
+export async function addSpareFiles({ member: { certificates, fault }, client, settings }: Case): Promise<void> {
+  const options = fault.hasAuth ? { subject: '/O=Example' } : {};
+  const { certificate, key } = await issueClient(certificates, 'spare', options);
+  const put = (file: string, text: string) => appendFile(join(settings.folder, file), text, { mode: 0o600 });
+  await put('root.pem', await readFile(await certificates.findCa('root'), 'utf8'));
+  await put('app.pem', certificate);
+  await put(client.hasCombinedFile ? 'app.pem' : 'app-key.pem', key);
+}
+
+export interface ClientRun {
+  works: boolean;
+  output: string;
+  /** What etcd logged meanwhile. */
+  log: string;
+}
+
+/** Runs the client from its configuration file until its first verdict. */
+export async function runClient({ member: { etcd }, client, launch, settings }: Case): Promise<ClientRun> {
+  const { command, env } = await launch(settings);
+  const logStart = etcd.output().length;
+  const options = { cwd: settings.folder, env: { PATH, HOME: settings.folder, LANG: 'C.UTF-8', ...env } };
+  const running = start('setpriv', [...DETACHED, ...command], { ...options, timeoutMs: 90_000 });
+  const { child } = running;
+  const { verdict } = client;
+  let polled = '';
+  const getOutput = () => running.output() + polled;
+  const hasVerdict = () => verdict?.works.test(getOutput()) || verdict?.fails.test(getOutput());
+  while (child.exitCode === null && child.signalCode === null && !hasVerdict()) {
+    await sleep(client.poll ? 200 : 50);
+    polled ||= (await client.poll?.(settings).catch(() => '')) ?? '';
+  }
+  // The rest of a stack trace, and etcd's line about the connection.
+  await sleep(verdict ? 300 : 100);
+  const log = etcd.output().slice(logStart);
+  child.kill('SIGKILL');
+  const { code } = await running.done;
+  // etcd logs the killed connections, which must not count for the next client.
+  if (code === null) await sleep(100);
+  return { works: verdict ? verdict.works.test(getOutput()) : code === 0, output: getOutput(), log };
+}

@@ -1,0 +1,103 @@
+/**
+ * The whole matrix, started by bench/clients.ts. It installs the clients, then starts itself again without a network
+ * and with its own /etc/hosts. Results, captures and the cases' folders stay beside the bundle.
+ */
+import { spawnSync } from 'node:child_process';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { CLI } from '../../lab/cli.ts';
+import { etcdBinaries } from '../../setup/etcd.ts';
+import { run } from '../../setup/process.ts';
+import { type Case, locateMember } from './cases.ts';
+import { Certificates } from './certificates.ts';
+import { FAULTS } from './faults.ts';
+import { LIBRARIES } from './libraries.ts';
+import { listMisses, nameCase, type Result, tryFault } from './matrix.ts';
+import { PROGRAMS } from './programs.ts';
+
+export interface Measurement {
+  results: Result[];
+  /** Wall times of `doctor --client` with the built command. */
+  times: number[];
+}
+
+const VERSIONS = ['3.5', '3.4'] as const;
+/** Failing clients mostly wait for their timeouts. */
+const PARALLEL_FAULTS = 4;
+
+const self = fileURLToPath(import.meta.url);
+const folder = dirname(self);
+const selection = new RegExp(process.env.ETCD_WIZARD_TEST_CASES ?? '');
+const trials = VERSIONS.flatMap((version) =>
+  FAULTS.map((fault) => ({
+    version,
+    fault,
+    clients: [...PROGRAMS, ...LIBRARIES].filter(({ id }) => selection.test(`${version}/${id}/${fault.id}`)),
+  })),
+).filter(({ clients }) => clients.length > 0);
+
+async function isolate(): Promise<number> {
+  for (const version of VERSIONS) await etcdBinaries(version);
+  for (const client of new Set(trials.flatMap(({ clients }) => clients)))
+    await client.install(await etcdBinaries('3.5'));
+  const members = VERSIONS.flatMap((version) => FAULTS.map((fault) => locateMember(version, fault)));
+  const hosts = ['127.0.0.1 localhost', ...members.map(({ address, name }) => `${address} ${name}`)];
+  await writeFile(join(folder, 'hosts'), `${hosts.join('\n')}\n`);
+  const namespaces = ['--net', '--mount', ...(process.getuid?.() === 0 ? [] : ['--map-root-user'])];
+  const script = 'ip link set lo up && mount --bind "$0" /etc/hosts && exec "$@"';
+  const command = ['sh', '-c', script, join(folder, 'hosts'), process.execPath, self, 'isolated'];
+  return spawnSync('unshare', [...namespaces, ...command], { stdio: 'inherit' }).status ?? 1;
+}
+
+async function saveCapture(result: Result): Promise<void> {
+  const { run, configuration, cell, control, file } = result;
+  const path = join(folder, 'captures', nameCase(result));
+  await mkdir(dirname(path), { recursive: true });
+  const scores = Object.entries({ control, ...cell }).flatMap(([what, score]) =>
+    score ? [`${what}: ${score.grade}: ${score.got}`] : [],
+  );
+  const txt = [file, ...scores, cell?.fix.shown].join('\n');
+  const parts = { conf: configuration, txt, ...(cell && { out: run.output, log: run.log }) };
+  for (const [extension, text] of Object.entries(parts)) await writeFile(`${path}.${extension}`, text);
+}
+
+async function measure(certificates: Certificates): Promise<Measurement> {
+  const shared = {
+    certificates,
+    folder: join(folder, 'cases'),
+    reusesRuns: process.env.ETCD_WIZARD_TEST_REUSE === '1',
+  };
+  const results: Result[] = [];
+  const waiting = [...trials];
+  const work = async (): Promise<void> => {
+    for (let trial = waiting.shift(); trial; trial = waiting.shift()) {
+      console.error(`etcd ${trial.version}, ${trial.fault.id}`);
+      for (const result of await tryFault({ ...trial, ...shared })) {
+        results.push(result);
+        await saveCapture(result);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: PARALLEL_FAULTS }, work));
+  // Timed last and alone: each fault once, with the clients in turn.
+  const times: number[] = [];
+  const inspect = async ({ file, settings }: Case): Promise<void> => {
+    times.push((await run(process.execPath, [CLI, 'doctor', '--client', file], { cwd: settings.folder })).elapsedMs);
+  };
+  for (const [index, trial] of trials.filter(({ version }) => version === trials[0]?.version).entries()) {
+    const clients = trial.clients.slice(index % trial.clients.length).slice(0, 1);
+    await tryFault({ ...trial, ...shared, clients, reusesRuns: true, inspect });
+  }
+  return { results: results.sort((a, b) => nameCase(a).localeCompare(nameCase(b))), times };
+}
+
+if (process.argv[2] !== 'isolated') process.exit(await isolate());
+const scratch = await mkdtemp(join(tmpdir(), 'etcd-wizard-clients-'));
+const measurement = await measure(new Certificates(scratch)).finally(() => rm(scratch, { recursive: true }));
+const misses = measurement.results.flatMap((result) =>
+  listMisses(result).map((miss) => `${nameCase(result)}: ${miss}\n`),
+);
+await writeFile(join(folder, 'misses.txt'), misses.join(''));
+await writeFile(join(folder, 'results.json'), JSON.stringify(measurement));

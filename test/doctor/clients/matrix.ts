@@ -1,0 +1,124 @@
+/** Runs clients against one fault, and has each case scored. */
+import { createHash } from 'node:crypto';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { cacheFolder } from '../../setup/cache.ts';
+import { type EtcdVersion, etcdBinaries } from '../../setup/etcd.ts';
+import { type Case, type ClientRun, runClient, startMember, writeCase } from './cases.ts';
+import type { Certificates } from './certificates.ts';
+import type { Client } from './client.ts';
+import type { Fault } from './faults.ts';
+import {
+  type FixScore,
+  type Grade,
+  type Score,
+  scoreConfiguration,
+  scoreControl,
+  scoreFix,
+  scoreText,
+  type TextScore,
+} from './score.ts';
+
+export interface Trial {
+  version: EtcdVersion;
+  fault: Fault;
+  clients: Client[];
+  certificates: Certificates;
+  /** Gets a folder for each case. */
+  folder: string;
+  /** Takes the clients' runs from the cache where their configuration is the same. The doctor always runs. */
+  reusesRuns?: boolean;
+  /** More to measure while the case is as it was written. */
+  inspect?(subject: Case): Promise<void>;
+}
+
+export interface Result {
+  version: EtcdVersion;
+  client: string;
+  fault: Fault;
+  file: string;
+  configuration: string;
+  run: ClientRun;
+  /** If the client works, also in spite of a fault. */
+  control?: Score<'clean' | 'finding'>;
+  /** If it fails. */
+  cell?: { checked: Score<Grade>; output: TextScore; withLog: TextScore; fix: FixScore };
+}
+
+const hash = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
+
+/** @param mustWork a failure is not recorded: it may come from a timeout on a busy machine */
+async function findRun(subject: Case, change: string, mustWork: boolean, reusesRuns = false): Promise<ClientRun> {
+  const { member, client, file, settings } = subject;
+  const recipe = [member.version, member.fault, client.id, await readFile(file, 'utf8'), change];
+  const folder = join(cacheFolder, 'client-runs');
+  const path = join(folder, hash(JSON.stringify(recipe).replaceAll(settings.folder, '')));
+  const recorded = reusesRuns ? await readFile(path, 'utf8').catch(() => undefined) : undefined;
+  if (recorded !== undefined) return JSON.parse(recorded);
+  const result = await runClient(subject);
+  await mkdir(folder, { recursive: true });
+  if (result.works || !mustWork) await writeFile(path, JSON.stringify(result));
+  return result;
+}
+
+async function score(subject: Case, run: ClientRun, { reusesRuns, inspect }: Trial): Promise<Result> {
+  const { member, client, file } = subject;
+  const about = { version: member.version, client: client.id, fault: member.fault, file, run };
+  const configuration = await readFile(file, 'utf8');
+  await inspect?.(subject);
+  if (run.works) return { ...about, configuration, control: await scoreControl(subject) };
+  if (member.fault.cause === undefined) throw new Error(`${client.id} fails with ${member.fault.id}:\n${run.output}`);
+  const cell = {
+    checked: await scoreConfiguration(subject),
+    output: await scoreText(subject, run.output),
+    withLog: await scoreText(subject, `${run.output}\n${run.log}`),
+    fix: await scoreFix(subject, (change) => findRun(subject, change, true, reusesRuns)),
+  };
+  return { ...about, configuration, cell };
+}
+
+export async function tryFault(trial: Trial): Promise<Result[]> {
+  const { version, fault, reusesRuns } = trial;
+  const binaries = await etcdBinaries(version);
+  const member = await startMember(trial, binaries);
+  try {
+    // The clients come first, so that the doctor's connections are not in etcd's log.
+    const runs: [Case, ClientRun][] = [];
+    for (const client of trial.clients) {
+      const launch = await client.install(binaries);
+      if (launch === undefined) throw new Error(`${client.id} is not available on this machine`);
+      // The path is in error messages, so it must not give the fault or the client away.
+      const subject = await writeCase(
+        { member, client, launch },
+        join(trial.folder, hash([version, fault.id, client.id])),
+      );
+      runs.push([subject, await findRun(subject, '', fault.cause === undefined, reusesRuns)]);
+    }
+    const results: Result[] = [];
+    for (const [subject, run] of runs) results.push(await score(subject, run, trial));
+    return results;
+  } finally {
+    member.etcd.child.kill('SIGKILL');
+    await member.etcd.done;
+  }
+}
+
+export const nameCase = ({ version, client, fault }: Result): string => `${version}/${client}/${fault.id}`;
+
+/** What falls short of the goals, one line each. */
+export function listMisses(result: Result): string[] {
+  const { control, cell } = result;
+  const misses: string[] = [];
+  const add = (what: string, { got }: { got: string }) => misses.push(`${what}: ${got.split('\n')[0]}`);
+  if (control?.grade === 'finding') add('finding although the client works', control);
+  if (cell === undefined) return misses;
+  const expected = `expected ${result.fault.cause}`;
+  if (cell.checked.grade !== 'right') add(`configuration, ${cell.checked.grade}, ${expected}`, cell.checked);
+  else if (cell.fix.grade === 'fails') add('fix fails', cell.fix);
+  else if (!cell.fix.isShownInFull) add('text is too long or lacks a step', cell.fix);
+  for (const [what, text] of Object.entries({ output: cell.output, 'output and log': cell.withLog })) {
+    if (text.grade === 'wrong' || text.grade === 'missed') add(`${what}, ${text.grade}, ${expected}`, text);
+    else if (text.grade !== 'right' && !text.hasNextStep) add(`${what}, ${text.grade} without a deciding step`, text);
+  }
+  return misses;
+}

@@ -1,0 +1,132 @@
+/** Asks the doctor about a case through its command line, scores the answer, and carries out the fix. */
+import { readFile, writeFile } from 'node:fs/promises';
+import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { runCommandLine } from '../../../src/cli.ts';
+import type { Edit, Finding } from '../../../src/doctor/types.ts';
+import { run } from '../../setup/process.ts';
+import { addSpareFiles, type Case, type ClientRun } from './cases.ts';
+import { PASSPHRASE } from './certificates.ts';
+import { PATH } from './client.ts';
+
+/** One command at a time: the working directory belongs to the process. */
+let previous: Promise<unknown> = Promise.resolve();
+
+/** Runs in this process, because starting the command thousands of times would take most of the run. */
+function runDoctor(args: string[], { settings: { folder } }: Case, input = '') {
+  const running = previous.then(async () => {
+    const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+    const outputs = Promise.all([text(stdout), text(stderr)]);
+    const streams = { stdin: Readable.from([input]) as never, stdout: stdout as never, stderr: stderr as never };
+    const environment = { PATH, HOME: folder, LANG: 'C.UTF-8' };
+    const cwd = process.cwd();
+    process.chdir(folder);
+    const { signal } = new AbortController();
+    const code = await runCommandLine({ argv: ['doctor', ...args], environment, signal, ...streams }).finally(() =>
+      process.chdir(cwd),
+    );
+    stdout.end();
+    stderr.end();
+    const [out, err] = await outputs;
+    return { code, out, err };
+  });
+  previous = running.catch(() => undefined);
+  return running;
+}
+
+async function diagnose(args: string[], subject: Case, input?: string) {
+  const { code, out, err } = await runDoctor([...args, '--json'], subject, input);
+  const document: { findings?: (Finding & { variant?: string; aliasOf?: string })[]; next?: string[] } =
+    code === 0 || code === 5 ? JSON.parse(out) : {};
+  const findings = (document.findings ?? [])
+    .filter(({ aliasOf }) => aliasOf === undefined)
+    .map((finding) => ({ ...finding, id: finding.variant ?? finding.id }));
+  const listed = findings.map(({ id, certainty }) => `${id} (${certainty})`).join(', ');
+  const got = listed || (code === 0 ? 'nothing' : `exit ${code} ${(err || out).trim().slice(0, 200)}`);
+  return { code, findings, next: document.next ?? [], got };
+}
+
+const isRight = ({ member: { fault }, client }: Case, { id }: Finding): boolean =>
+  id === fault.cause || id === client.otherCauses?.[fault.id];
+
+export interface Score<Grade extends string> {
+  grade: Grade;
+  got: string;
+}
+
+/** `undecided`: the true cause is among the possible ones. `missed`: only other causes are possible. */
+export type Grade = 'right' | 'undecided' | 'missed' | 'unknown' | 'wrong';
+
+function grade(subject: Case, findings: Finding[]): Grade {
+  const [first] = findings;
+  if (first === undefined) return 'unknown';
+  if (first.certainty !== 'possible') return isRight(subject, first) ? 'right' : 'wrong';
+  return findings.some((finding) => isRight(subject, finding)) ? 'undecided' : 'missed';
+}
+
+export async function scoreConfiguration(subject: Case): Promise<Score<Grade>> {
+  const { code, findings, got } = await diagnose(['--client', subject.file], subject);
+  return { grade: code === 5 ? grade(subject, findings) : 'unknown', got };
+}
+
+export async function scoreControl(subject: Case): Promise<Score<'clean' | 'finding'>> {
+  const { code, findings, got } = await diagnose(['--client', subject.file], subject);
+  return { grade: code === 0 && findings.length === 0 ? 'clean' : 'finding', got };
+}
+
+export interface TextScore extends Score<Grade> {
+  /** `next` is one command, and it tests or watches the client. */
+  hasNextStep: boolean;
+}
+
+export async function scoreText(subject: Case, pasted: string): Promise<TextScore> {
+  const { findings, next, got } = await diagnose(['--explain', '-'], subject, pasted);
+  const hasNextStep = next.length === 1 && /doctor .*--(client|watch)\b/.test(next[0] ?? '');
+  return { grade: grade(subject, findings), got: `${got}; next: ${next.join(' | ')}`, hasNextStep };
+}
+
+/** @throws Error if an edit does not fit its line */
+function applyEdits(configuration: string, edits: Edit[]): string {
+  const lines = configuration.split('\n').map((line) => [line]);
+  for (const { line, old, text } of edits) {
+    const group = lines[line - 1];
+    if (group?.[0]?.includes(old ?? '') !== true) throw new Error(`line ${line} does not contain "${old}"`);
+    if (old === undefined) group.push(text);
+    else group[0] = group[0].replace(old, () => text);
+  }
+  return lines.flat().join('\n');
+}
+
+export interface FixScore extends Score<'works' | 'fails' | 'words'> {
+  /** The doctor's default output. */
+  shown: string;
+  /** It has at most 8 lines, and every command and edit. */
+  isShownInFull: boolean;
+}
+
+/** @param rerun runs the client again; `change` identifies what was done */
+export async function scoreFix(subject: Case, rerun: (change: string) => Promise<ClientRun>): Promise<FixScore> {
+  await addSpareFiles(subject);
+  const { findings, got } = await diagnose(['--client', subject.file], subject);
+  const { out: shown } = await runDoctor(['--client', subject.file], subject);
+  const { commands = [], edits = [], words = [] } = findings[0]?.fix ?? {};
+  const steps = [...commands, ...edits.map(({ text, old = '' }) => text.trim() || old.trim())];
+  const isShownInFull = shown.trimEnd().split('\n').length <= 8 && steps.every((step) => shown.includes(step));
+  const conclude = (grade: FixScore['grade'], got: string): FixScore => ({ grade, got, shown, isShownInFull });
+  if (findings.length === 0) return conclude('fails', got);
+  if (steps.length === 0) return conclude('words', words.join(' '));
+  const change = JSON.stringify({ commands, edits });
+  for (const command of commands) {
+    // Without a terminal, openssl reads the passphrase from standard input.
+    const options = { cwd: subject.settings.folder, input: `${PASSPHRASE}\n` };
+    const { code, stderr } = await run('setsid', ['--wait', 'sh', '-c', command], options);
+    if (code !== 0) return conclude('fails', `${command}: exit ${code}\n${stderr}`);
+  }
+  try {
+    await writeFile(subject.file, applyEdits(await readFile(subject.file, 'utf8'), edits));
+  } catch (error) {
+    return conclude('fails', `${change}: ${error}`);
+  }
+  const { works, output } = await rerun(change);
+  return works ? conclude('works', change) : conclude('fails', `${change}\n${output}`);
+}
