@@ -18,6 +18,8 @@ export interface ClientLimits {
   needsPkcs8?: true;
   /** Takes the key from the certificate file if no key file is set. */
   readsKeyFromCertificate?: true;
+  /** Has no setting for the key. If the certificate file has none, it reads that path with ".key" appended. */
+  readsKeyBesideCertificate?: true;
 }
 
 export interface ClientProgram {
@@ -83,6 +85,8 @@ export interface ClientConfig {
   ca?: ClientFile;
   certificate?: ClientFile;
   key?: ClientFile;
+  /** Files that are set, but not as a known path: inline PEM, an unset variable, an expression. They are not missing. */
+  unread?: { role: 'ca' | 'certificate' | 'key'; setting: ClientSetting }[];
   serverName?: ClientSetting;
   /** False if the program is set up not to verify the server's certificate. */
   verifies: boolean;

@@ -1,0 +1,101 @@
+/** The addresses in a setting, and changes to them that leave the rest of its text alone. */
+import { type Field, type Scheme, type Source, type Splice, slice, type Value } from './source.ts';
+
+export interface Address {
+  field: Field;
+  value: Value;
+  /** As written. */
+  item: string;
+  scheme: Scheme | undefined;
+  /** "user:password@", which must never be shown. */
+  login: string;
+  /** An IPv6 address has brackets. */
+  host: string;
+  port: number | undefined;
+}
+
+export type AddressChange = { scheme?: Scheme | '' | undefined; host?: string | undefined; port?: number | undefined };
+
+const ADDRESS = /^(?:(https?):\/\/|(?!\w+:\/\/))(.*@)?(\[[\da-f:.]+\]|\w[\w.-]*)(?::(\d{1,5}))?(?:[/?].*)?$/i;
+const MAX_ADDRESSES = 100;
+
+export function listAddresses(field: Field): Address[] {
+  return field.values.slice(0, MAX_ADDRESSES).flatMap((value) => {
+    // A password may contain commas, and a list may be in brackets.
+    const list = value.text.slice(0, 9999).replace(/^\[(?![\da-f:.]+\])(.*)\]$/i, '$1');
+    const items = list.split(list.includes('@') ? /,\s*(?=https?:\/\/)/ : /[\s,;'"]+/).slice(0, MAX_ADDRESSES);
+    return items.flatMap((item) => {
+      const [, scheme, login = '', host, port] = ADDRESS.exec(item.slice(0, 999)) ?? [];
+      if (host === undefined || !URL.canParse(`http://${host}:${port ?? 1}`)) return [];
+      return {
+        field,
+        value,
+        item,
+        scheme: scheme?.toLowerCase() as Scheme | undefined,
+        login,
+        host,
+        port: port ? Number(port) : undefined,
+      };
+    });
+  });
+}
+
+const bracket = (host: string): string => (host.includes(':') && !host.startsWith('[') ? `[${host}]` : host);
+const formatScheme = (scheme: string | undefined): string => (scheme ? `${scheme}://` : '');
+const formatHost = (host: string, port: number | undefined): string =>
+  bracket(host) + (port === undefined ? '' : `:${port}`);
+
+export function formatAddress(address: Address, change: AddressChange = {}): string {
+  return (
+    formatScheme(change.scheme ?? address.scheme) + formatHost(change.host ?? address.host, change.port ?? address.port)
+  );
+}
+
+/** @param addresses all addresses of one value */
+export function changeAddresses(
+  source: Source,
+  addresses: Address[],
+  changeOf: (address: Address) => AddressChange,
+): Splice[] | undefined {
+  const [first] = addresses;
+  if (first === undefined || addresses.every((each) => formatAddress(each, changeOf(each)) === formatAddress(each)))
+    return [];
+  const { field, value } = first;
+  const raw = slice(source, value);
+  const splices: Splice[] = [];
+  let from = 0;
+  for (const address of addresses) {
+    const change = changeOf(address);
+    const [scheme, host] = [formatScheme(address.scheme), formatHost(address.host, address.port)];
+    const at = raw.indexOf(scheme + address.login + host, from);
+    if (at < 0 || change.host?.includes(':')) break;
+    const start = value.start + at;
+    from = at + scheme.length + address.login.length + host.length;
+    const end = value.start + from;
+    if (address.login === '') splices.push({ start, end, text: formatAddress(address, change) });
+    else
+      splices.push(
+        { start, end: start + scheme.length, text: formatScheme(change.scheme ?? address.scheme) },
+        { start: end - host.length, end, text: formatAddress(address, { ...change, scheme: '' }) },
+      );
+    if (address === addresses.at(-1)) return splices;
+  }
+  // The addresses come from a variable, or need quotes.
+  if (/[@?]/.test(value.text)) return undefined;
+  const text = addresses
+    .map((each) => formatAddress(each, changeOf(each)) + each.item.slice(formatAddress(each).length))
+    .join(',');
+  return [replaceValue(source, field, value, text)];
+}
+
+export function replaceValue(source: Source, field: Field, value: Value, text: string): Splice {
+  // etcdctl refuses a flag whose variable is set, so the variable has to change.
+  if (value.start < 0) return { after: -1, text: `export ${field.name}=${value.write(text)}` };
+  const isShown = field.start <= value.start && value.end <= field.end && !/[\n@?]/.test(slice(source, field));
+  return {
+    start: value.start,
+    end: value.end,
+    text: value.write(text),
+    context: isShown ? { start: field.start, end: field.end } : value,
+  };
+}

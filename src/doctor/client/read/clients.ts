@@ -1,0 +1,323 @@
+/** The table of clients. docs/clients.md describes it for users. */
+import { t } from '../../../base/language.ts';
+import { commandLines, variables } from './commands.ts';
+import { guessed } from './guess.ts';
+import { type Client, GO, OPENSSL, spell, toVariable } from './row.ts';
+import { corefile, haproxyConfig, nginxConfig } from './servers.ts';
+import type { Format, Rules } from './source.ts';
+import { TOOLS } from './tools.ts';
+import { getChild, getText, type YamlNode, yamlMaps } from './yaml.ts';
+
+const has = (map: YamlNode, ...paths: string[]): boolean => paths.some((path) => getChild(map, path) !== undefined);
+const withRules =
+  (rules: Partial<Rules>, format: Format): Format =>
+  (source) =>
+    format(source).map((section) => ({ ...section, rules }));
+
+const patroniSettings = (section: string): Rules['settings'] =>
+  spell(
+    {
+      urls: ['proxy', 'url'],
+      hosts: ['hosts', 'host'],
+      port: ['port'],
+      scheme: ['protocol'],
+      ca: ['cacert', 'ca_cert'],
+      certificate: ['cert'],
+      key: ['key'],
+      login: ['username'],
+    },
+    (name) => [`${section}.${name}`, toVariable(`patroni.${section}.${name}`)],
+  );
+const PATRONI = /^\s*["']?(?:etcd3|etcd)["']?:/m;
+const PATRONI_V2: Partial<Rules> = {
+  api: 'http',
+  path: '/v2/machines',
+  settings: patroniSettings('etcd'),
+  misplaced: /^etcd\.|^PATRONI_ETCD_/,
+};
+
+const apisixSettings = (etcd: string): Rules['settings'] => ({
+  ...spell(
+    {
+      urls: ['host'],
+      certificate: ['tls.cert'],
+      key: ['tls.key'],
+      serverName: ['tls.sni', 'sni'],
+      verify: ['tls.verify'],
+      login: ['user'],
+    },
+    (name) => [`${etcd}.${name}`],
+  ),
+  ca: ['apisix.ssl.ssl_trusted_certificate'],
+});
+
+/** A job that rewrites its addresses, such as a blackbox probe, does not dial its targets. */
+function readScrapeJob(job: YamlNode) {
+  const label = getText(job, 'job_name');
+  if (label === undefined) return false;
+  const isRewritten = getChild(job, 'relabel_configs')?.children.some(
+    (rule) => getText(rule, 'target_label') === '__address__',
+  );
+  const isDynamic = isRewritten || !has(job, 'static_configs');
+  return {
+    label,
+    obstacle: isDynamic
+      ? t`This job gets its addresses from service discovery or relabeling. To check it, list etcd under static_configs in a copy of the job.`
+      : undefined,
+  };
+}
+
+export const CLIENTS: readonly Client[] = [
+  {
+    program: {
+      id: 'patroni',
+      name: 'Patroni',
+      limits: { needsRoot: true, readsKeyFromCertificate: true },
+      service: 'patroni',
+      reload: 'restart',
+    },
+    paths: ['/etc/patroni/*.yml', '/etc/patroni/*.yaml', '/etc/patroni.yml', '/etc/patroni.yaml'],
+    marker: /^(?:etcd3|scope|restapi):/m,
+    formats: [
+      yamlMaps(PATRONI, (map) =>
+        has(map, 'etcd3.hosts', 'etcd3.host', 'etcd3.url', 'etcd3.proxy', 'etcd3.cacert', 'etcd3.srv'),
+      ),
+      withRules(
+        PATRONI_V2,
+        yamlMaps(
+          PATRONI,
+          (map) =>
+            has(map, 'etcd') &&
+            (has(map, 'scope', 'restapi', 'postgresql.data_dir') ||
+              (has(map, 'etcd.hosts', 'etcd.host') && has(map, 'etcd.cacert'))),
+        ),
+      ),
+      variables('PATRONI_ETCD3_'),
+      withRules(PATRONI_V2, variables('PATRONI_ETCD_')),
+    ],
+    api: 'gateway',
+    settings: patroniSettings('etcd3'),
+    misplaced: /^etcd3\.|^PATRONI_ETCD3_/,
+  },
+  {
+    program: { id: 'kube-apiserver', name: 'kube-apiserver', limits: {}, service: 'kube-apiserver', reload: 'restart' },
+    paths: ['/etc/kubernetes/manifests/kube-apiserver.yaml', '/etc/systemd/system/kube-apiserver.service'],
+    marker: /^\s*- +["']?--etcd-servers/m,
+    formats: [commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ })],
+    ...GO,
+    settings: {
+      urls: ['--etcd-servers'],
+      ca: ['--etcd-cafile'],
+      certificate: ['--etcd-certfile'],
+      key: ['--etcd-keyfile'],
+    },
+    misplaced: /^--etcd-/,
+  },
+  {
+    program: { id: 'kubeadm', name: 'kubeadm', limits: {}, reload: 'rerun' },
+    paths: [],
+    marker: /^kind: *ClusterConfiguration/m,
+    formats: [
+      yamlMaps(
+        /\bexternal"?:/,
+        (map) => map.key === 'etcd' && has(map, 'external.endpoints') && { container: undefined },
+      ),
+    ],
+    ...GO,
+    settings: {
+      urls: ['external.endpoints'],
+      ca: ['external.caFile'],
+      certificate: ['external.certFile'],
+      key: ['external.keyFile'],
+    },
+    misplaced: /^external\./,
+  },
+  {
+    program: { id: 'k3s', name: 'K3s', limits: {}, service: 'k3s', reload: 'restart' },
+    paths: [
+      '/etc/rancher/k3s/config.yaml',
+      '/etc/rancher/k3s/config.yaml.d/*.yaml',
+      '/etc/systemd/system/k3s.service',
+      '/etc/systemd/system/k3s.service.env',
+      '/etc/rancher/k3s/*.env',
+    ],
+    marker: /^datastore-endpoint:/m,
+    formats: [
+      yamlMaps(/datastore-endpoint["']?:/, (map) => has(map, 'datastore-endpoint')),
+      commandLines(/--datastore-endpoint/, { word: /^--datastore-endpoint(?:=|$)/, prefix: 'K3S_' }),
+      variables('K3S_DATASTORE_'),
+    ],
+    ...GO,
+    settings: spell({ urls: ['endpoint'], ca: ['cafile'], certificate: ['certfile'], key: ['keyfile'] }, (name) => [
+      `--datastore-${name}`,
+      `datastore-${name}`,
+      toVariable(`k3s-datastore-${name}`),
+    ]),
+    misplaced: /^(?:--|K3S_)?datastore|^etcd-(?:ca|cert|key)file$/i,
+  },
+  {
+    program: { id: 'prometheus', name: 'Prometheus', limits: {}, service: 'prometheus', reload: 'restart' },
+    paths: ['/etc/prometheus/prometheus.yml'],
+    marker: /^scrape_configs:/m,
+    formats: [yamlMaps(/job_name/, readScrapeJob)],
+    api: 'http',
+    path: '/metrics',
+    isGeneral: true,
+    base: 'config',
+    settings: {
+      hosts: ['static_configs.targets'],
+      scheme: ['scheme'],
+      path: ['metrics_path'],
+      login: ['basic_auth'],
+      ...spell(
+        {
+          ca: ['ca_file'],
+          certificate: ['cert_file'],
+          key: ['key_file'],
+          caData: ['ca', 'ca_ref'],
+          certificateData: ['cert', 'cert_ref'],
+          keyData: ['key', 'key_ref'],
+          serverName: ['server_name'],
+          insecure: ['insecure_skip_verify'],
+        },
+        (name) => [`tls_config.${name}`],
+      ),
+    },
+    misplaced: /^(?:tls(?:_config)?\.)?\w+$/,
+  },
+  {
+    program: {
+      id: 'apisix',
+      name: 'APISIX',
+      limits: { ...OPENSSL, ignoresIpSans: true },
+      service: 'apisix',
+      reload: 'restart',
+    },
+    paths: ['/usr/local/apisix/conf/config.yaml'],
+    marker: /^(?:apisix|deployment):/m,
+    formats: [
+      yamlMaps(/\bdeployment"?:/, (map) => has(map, 'deployment.etcd.host', 'deployment.etcd.tls')),
+      withRules(
+        { settings: apisixSettings('etcd') },
+        yamlMaps(
+          /apisix/,
+          (map) =>
+            has(map, 'etcd.host', 'etcd.tls') && (has(map, 'apisix') || getText(map, 'etcd.prefix') === '/apisix'),
+        ),
+      ),
+    ],
+    api: 'gateway',
+    defaultEndpoint: 'http://127.0.0.1:2379',
+    settings: apisixSettings('deployment.etcd'),
+    misplaced: /^(?:deployment\.)?etcd\.|ssl_trusted_certificate$/,
+  },
+  {
+    program: { id: 'cilium', name: 'Cilium', limits: {}, reload: 'restart' },
+    paths: ['/var/lib/etcd-config/etcd.config', '/etc/cilium/etcd.config'],
+    marker: /^\s*etcd-config:|^trusted-ca-file:/m,
+    formats: [
+      (source) => {
+        const isNamed = /cilium|etcd-config|etcd\.config/.test(`${source.fileName} ${source.text}`);
+        return yamlMaps(
+          /endpoints"?:/,
+          (map) =>
+            map.key === '' && has(map, 'endpoints') && (isNamed || has(map, 'trusted-ca-file', 'cert-file', 'ca-file')),
+        )(source);
+      },
+    ],
+    api: 'grpc',
+    usesTls: ({ scheme }) => scheme !== 'http',
+    settings: {
+      urls: ['endpoints'],
+      ca: ['trusted-ca-file', 'ca-file'],
+      certificate: ['cert-file'],
+      key: ['key-file'],
+      insecure: ['insecure-skip-tls-verify'],
+      login: ['username'],
+    },
+    misplaced: /^[\w-]+$/,
+  },
+  {
+    program: { id: 'coredns', name: 'CoreDNS', limits: {}, service: 'coredns', reload: 'restart' },
+    paths: ['/etc/coredns/Corefile', '/etc/Corefile'],
+    formats: [corefile],
+    ...GO,
+    defaultEndpoint: 'http://localhost:2379',
+    settings: { urls: ['endpoint'], ca: ['CACERT'], certificate: ['CERT'], key: ['KEY'], login: ['credentials'] },
+  },
+  {
+    program: {
+      id: 'nginx',
+      name: 'nginx',
+      limits: { ...OPENSSL, ignoresIpSans: true, needsCa: true },
+      service: 'nginx',
+      reload: 'restart',
+    },
+    paths: [
+      '/etc/nginx/nginx.conf',
+      '/etc/nginx/conf.d/*.conf',
+      '/etc/nginx/sites-enabled/*',
+      '/etc/nginx/http.d/*.conf',
+      '/etc/nginx/stream.d/*.conf',
+    ],
+    formats: [nginxConfig],
+    api: 'http',
+    isGeneral: true,
+    base: 'config',
+    verifies: false,
+    settings: {
+      hosts: ['server'],
+      scheme: ['scheme'],
+      ...spell(
+        {
+          ca: ['trusted_certificate'],
+          certificate: ['certificate'],
+          key: ['certificate_key'],
+          serverName: ['name'],
+          verify: ['verify'],
+          passphrase: ['password_file'],
+        },
+        (name) => [`proxy_ssl_${name}`],
+      ),
+    },
+  },
+  {
+    program: {
+      id: 'haproxy',
+      name: 'HAProxy',
+      limits: {
+        ...OPENSSL,
+        ignoresIpSans: true,
+        needsCa: true,
+        readsKeyFromCertificate: true,
+        readsKeyBesideCertificate: true,
+      },
+      service: 'haproxy',
+      reload: 'restart',
+    },
+    paths: ['/etc/haproxy/haproxy.cfg', '/etc/haproxy/conf.d/*.cfg'],
+    formats: [haproxyConfig],
+    api: 'http',
+    isGeneral: true,
+    expectedName: false,
+    settings: {
+      hosts: ['server'],
+      scheme: ['scheme'],
+      ca: ['ca-file'],
+      caData: ['@system-ca'],
+      certificate: ['crt'],
+      serverName: ['verifyhost', 'sni', 'check-sni'],
+      verify: ['verify'],
+    },
+  },
+  ...TOOLS,
+];
+
+/** Any program without a row. Most are written in Go. */
+export const describeOtherClient = (): Client => ({
+  program: { id: 'other', name: t`The client`, limits: {}, reload: 'restart' },
+  paths: [],
+  formats: [guessed()],
+  settings: {},
+  ...GO,
+});

@@ -1,0 +1,190 @@
+/** Formats for programs that are configured with flags and variables. */
+import { quote } from '../../../base/quote.ts';
+import { addVariables, type Command, readAssignments, readCommands, splitAssignment, type Word } from './shell.ts';
+import {
+  type Field,
+  type Format,
+  findField,
+  findText,
+  isPlainWord,
+  type Mount,
+  type Section,
+  type Source,
+  slice,
+} from './source.ts';
+
+const CONTAINER_TOOL = /^(?:docker|podman|nerdctl|kubectl|crictl|oc)$/;
+
+/** A flag without `=` gets the next word as its value, unless it is one of the `switches`. */
+function readFlags(source: Source, words: Word[], switches: RegExp): Field[] {
+  return words.flatMap((word, index) => {
+    const [, key, equals] = /^(--?[A-Za-z][\w.-]*)(=|$)/.exec(word.text) ?? [];
+    if (key === undefined) return [];
+    if (equals) return splitAssignment(source, word, key);
+    const next = words[index + 1];
+    const value =
+      next === undefined || next.text.startsWith('-') || switches.test(key) ? { ...word, text: 'true' } : next;
+    return { key, name: key, start: word.start, end: value.end, values: [value] };
+  });
+}
+
+function readEnvironment({ environment = {} }: Source, prefix: string): Field[] {
+  const place = { start: -1, end: -1 };
+  return Object.entries(environment).flatMap(([key, text = '']) =>
+    key.startsWith(prefix) ? { ...place, key, name: key, values: [{ ...place, text, write: quote }] } : [],
+  );
+}
+
+function readVolumes(source: Source, words: Word[]): Mount[] {
+  return readFlags(source, words, /^$/).flatMap(({ key, values }) => {
+    const [host = '', inside] = values[0]?.text.split(':') ?? [];
+    return /^(?:-v|--volume)$/.test(key) && inside ? { inside, host: host.startsWith('/') ? host : undefined } : [];
+  });
+}
+
+interface Program {
+  /** The program's file name, or a flag that only this program has. */
+  word: RegExp;
+  /** Of the variables that it reads. */
+  prefix?: string;
+  switches?: RegExp;
+  /** Adjusts the section; undefined drops it. */
+  refine?(section: Section, words: Word[], source: Source): Section | undefined;
+}
+
+function toSection(source: Source, command: Command, program: Program): Section | undefined {
+  const index = command.words.findLastIndex(({ text }) => program.word.test(text));
+  const anchor = command.words[index];
+  if (anchor === undefined) return undefined;
+  const isFlag = anchor.text.startsWith('-');
+  const [before, words] = [command.words.slice(0, index), command.words.slice(isFlag ? 0 : index + 1)];
+  const isInContainer = before.some(({ text }) => CONTAINER_TOOL.test(text));
+  const isSudo =
+    before.some(({ text }) => text === 'sudo') && !before.some(({ text }) => /^(?:-E|--preserve-env)/.test(text));
+  const inherited =
+    program.prefix === undefined || isSudo || isInContainer
+      ? []
+      : [...(isFlag || command.container ? [] : readEnvironment(source, program.prefix)), ...command.variables];
+  const section: Section = {
+    start: anchor.start,
+    style: 'flag',
+    fields: [...inherited, ...readAssignments(source, before), ...readFlags(source, words, program.switches ?? /^$/)],
+    container: isInContainer ? { mounts: readVolumes(source, before) } : command.container,
+    add: (settings) => {
+      // curl does not accept `=`.
+      const join = isFlag || program.prefix !== undefined ? '=' : ' ';
+      const added = settings.flatMap(([key, value]) =>
+        !anchor.isItem ? key + join + anchor.write(value) : join === '=' ? `${key}=${value}` : [key, value],
+      );
+      const isAlone = isFlag && !anchor.text.includes('=');
+      return command.insert(
+        added,
+        (isAlone && anchor.isItem && command.words[index + 1]) || anchor,
+        isFlag ? 'before' : 'after',
+      );
+    },
+  };
+  return program.refine ? program.refine(section, words, source) : section;
+}
+
+export const commandLines =
+  (marker: RegExp, program: Program): Format =>
+  (source) => {
+    if (!marker.test(source.text)) return [];
+    const sections = readCommands(source).commands.flatMap((command) => toSection(source, command, program) ?? []);
+    // Flags in a variable are found where it is set, and again where it is used.
+    return [...new Map(sections.map((section) => [section.start, section])).values()];
+  };
+
+/** An environment file, `export` lines, or the `Environment=` lines of a unit. */
+export const variables =
+  (prefix: string, refine: Program['refine'] = (section) => section): Format =>
+  (source) => {
+    if (!source.text.includes(prefix)) return [];
+    const fields = readCommands(source).variables.filter(({ key }) => key.startsWith(prefix));
+    const last = fields.at(-1);
+    if (last === undefined) return [];
+    const add: Section['add'] = (settings) => addVariables(source, last, settings);
+    return [refine({ start: last.start, style: 'variable', fields, add }, [], source) ?? []].flat();
+  };
+
+/** Flags of curl and wget whose value can look like an address. */
+const NOT_A_TARGET =
+  /^(?:-[a-zA-Z]*[uUxdHeoEbFTw]|--(?:[\w-]*(?:user|proxy|data|pass|password|header|referer|bearer|cert|key)(?:-(?:raw|binary|urlencode))?|resolve|connect-to|json))$/;
+
+/** curl and wget take their URLs as arguments; the path decides the API. */
+export function readRequest(section: Section, words: Word[]): Section | undefined {
+  const targets = words.filter(
+    ({ text }, index) =>
+      /^(?:https?:\/\/|[\w.[\]:-]+:\d+(?:\/|$))/.test(text) && !NOT_A_TARGET.test(words[index - 1]?.text ?? ''),
+  );
+  const path = /^(?:\w+:\/\/)?(?:.*@)?[^/]*(\/[^?#]*)/.exec(targets[0]?.text ?? '')?.[1] ?? '/version';
+  const isGateway = /^\/v3(?:alpha|beta)?\//.test(path);
+  return {
+    ...section,
+    fields: [...section.fields, ...targets.map((word) => ({ ...word, key: 'URL', name: 'URL', values: [word] }))],
+    // The check sends a GET, so only paths that answer one are kept.
+    rules: isGateway
+      ? { api: 'gateway' }
+      : { path: /^\/(?:health|metrics|livez|readyz)\b/.test(path) ? path : '/version' },
+    label: isGateway || path.startsWith('/v2/keys') ? 'etcd' : '',
+  };
+}
+
+/** curl has clustered switches (`-sk`), `--cert FILE:PASSWORD` and `--resolve`. */
+export function readCurl(section: Section, words: Word[], source: Source): Section | undefined {
+  const fields = section.fields.flatMap((field): Field[] => {
+    const [value] = field.values;
+    if (/^-[sSvLfiIgk46]*k[a-zA-Z]*$/.test(field.key) && value)
+      return [{ ...field, key: '-k', values: [{ ...value, text: 'true' }] }];
+    if (value === undefined || !/^(?:--cert|-E)$/.test(field.key) || !/(?<!^[A-Za-z]):/.test(value.text))
+      return [field];
+    const raw = slice(source, value);
+    const end = raw.includes(':') ? value.start + raw.indexOf(':') : value.end;
+    const reopened = (raw.includes(':') && /^(["'])[^"']*:/.exec(raw)?.[1]) || '';
+    const file = {
+      ...value,
+      end,
+      text: value.text.split(':')[0] ?? '',
+      write: (text: string) => (isPlainWord(text) ? reopened + text : value.write(text) + reopened),
+    };
+    return [
+      { ...field, end, values: [file] },
+      { ...field, key: '--pass' },
+    ];
+  });
+  const resolved = new Map<string, string>();
+  for (const { key, values } of fields) {
+    const [, name, address] = (key === '--resolve' && /^\+?([^:]+:\d+):([^,]+)/.exec(values[0]?.text ?? '')) || [];
+    if (name && address) resolved.set(name, address);
+  }
+  return readRequest({ ...section, fields, resolved }, words);
+}
+
+const V3_COMMAND =
+  /^(?:get|put|del|txn|watch|lease|member|endpoint|alarm|auth|user|role|snapshot|defrag|compaction|move-leader|lock|elect|check)$/;
+const V2_COMMAND = /^(?:cluster-health|ls|mk|mkdir|rm|rmdir|set|setdir)$/;
+
+/** etcdctl has other flags for the v2 API. The word "etcdctl" in a sentence is no command. */
+export const readEtcdctl =
+  (v2: Section['rules']): NonNullable<Program['refine']> =>
+  (section, words, source) => {
+    const subcommand = words.find(({ text }) => V3_COMMAND.test(text) || V2_COMMAND.test(text));
+    const hasSettings = section.fields.some(
+      ({ key, start }) => start >= 0 && /^(?:--|ETCDCTL_)(?:endpoint|peers|ca|cert|key)/i.test(key),
+    );
+    if (!hasSettings && (source.knownOnly || section.style === 'variable' || (words.length > 0 && !subcommand)))
+      return undefined;
+    const api = findText(section, ['ETCDCTL_API']);
+    const isV2 = api === '2' || (api === undefined && V2_COMMAND.test(subcommand?.text ?? ''));
+    // Without a file or --insecure-transport=false, etcdctl has no TLS configuration to turn verification off in.
+    const hasTls = findField(
+      section,
+      ['cacert', 'cert', 'key', 'insecure-transport'].flatMap((name) => [
+        `--${name}`,
+        `ETCDCTL_${name.toUpperCase().replace('-', '_')}`,
+      ]),
+    );
+    const fields = section.fields.filter(({ key }) => hasTls || !/skip.tls/i.test(key));
+    return { ...section, fields, ...(isV2 && v2 && { rules: v2 }) };
+  };

@@ -1,0 +1,141 @@
+/** Turns a change into edits in the program's own syntax. */
+import { posix } from 'node:path';
+import { groupBy } from '../../../base/group.ts';
+import { unique } from '../../../base/unique.ts';
+import type { ClientChange, ClientEndpoint, ClientLimits } from '../types.ts';
+import { type Address, type AddressChange, changeAddresses, formatAddress, replaceValue } from './addresses.ts';
+import {
+  type FileRole,
+  findField,
+  type Mount,
+  type Pair,
+  type Rules,
+  type Scheme,
+  type Section,
+  type Source,
+  type Splice,
+} from './source.ts';
+
+export const FILE_ROLES = ['ca', 'certificate', 'key'] as const satisfies FileRole[];
+
+export interface Connection {
+  source: Source;
+  section: Section;
+  rules: Rules;
+  limits: ClientLimits;
+  targets: { address: Address; endpoint: ClientEndpoint }[];
+  /** The scheme that the program would use, given the one that is written and further files. */
+  getScheme(written: Scheme | undefined, added?: ClientChange): Scheme;
+}
+
+/** Maps a path through the most specific mount. */
+export function followMounts(mounts: readonly Mount[], path: string, from: keyof Mount): string | undefined {
+  const contains = (folder: string | undefined) => folder && `${path}/`.startsWith(posix.join(folder, '/'));
+  const [mount] = mounts
+    .filter((each) => contains(each[from]))
+    .sort((a, b) => (b[from]?.length ?? 0) - (a[from]?.length ?? 0));
+  const to = mount?.[from === 'host' ? 'inside' : 'host'];
+  return to && posix.join(to, path.slice(mount?.[from]?.length));
+}
+
+const getStyle = (key: string): Section['style'] =>
+  key.startsWith('-') ? 'flag' : /^[A-Z\d]+_[A-Z\d_]+$/.test(key) ? 'variable' : 'key';
+
+export const chooseKey = ({ style }: Section, keys: readonly string[] = []): string | undefined =>
+  keys.find((key) => getStyle(key) === style);
+
+type Values = [role: keyof Rules['settings'], value: string][];
+
+export function setValues(
+  { source, section, rules }: Pick<Connection, 'source' | 'section' | 'rules'>,
+  values: Values,
+): Splice[] | undefined {
+  const splices: Splice[] = [];
+  const [added, rewritten]: [Pair[], Pair[]] = [[], []];
+  for (const [role, text] of values) {
+    const keys = rules.settings[role];
+    const key = chooseKey(section, keys);
+    const field = findField(section, keys) ?? section.fields.findLast((each) => each.key === key);
+    const value = field?.values[0];
+    if (value?.text === text) continue;
+    // Programs refuse a file beside the inline value or expression that it should replace.
+    if (!field && section.style === 'key' && findField(section, rules.settings[`${role as FileRole}Data`]))
+      return undefined;
+    if (key !== undefined && section.rewrite?.keys.includes(key)) rewritten.push([key, text]);
+    else if (field && value && !isInline(value.text)) splices.push(replaceValue(source, field, value, text));
+    else if (key !== undefined && field === undefined) added.push([key, text]);
+    else return undefined;
+  }
+  return join([
+    splices,
+    added.length > 0 ? section.add(added) : [],
+    rewritten.length > 0 ? section.rewrite?.write(rewritten) : [],
+  ]);
+}
+
+/** PEM or Base64 in place of a path. */
+export const isInline = (text: string): boolean => /-----BEGIN|\n|^data:|^LS0t|^[\w+/=]{200}/.test(text);
+
+export const join = (parts: (Splice[] | undefined)[]): Splice[] | undefined =>
+  parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
+
+/** The paths as the program sees them, and the mounts that its container needs for them. */
+function placeFiles(
+  { section, rules, limits }: Connection,
+  change: ClientChange,
+): { values: Values; mounts: Splice[] } | undefined {
+  const { container } = section;
+  const values: Values = [];
+  const folders: string[] = [];
+  for (const role of FILE_ROLES) {
+    const path = change[role];
+    if (path === undefined) continue;
+    const certificate = change.certificate ?? findField(section, rules.settings.certificate)?.values[0]?.text;
+    if (role === 'key' && limits.readsKeyBesideCertificate && [certificate, `${certificate}.key`].includes(path))
+      continue;
+    const inside = container && followMounts(container.mounts, path, 'host');
+    const isCurrent = section.fields.some(({ values }) => values[0]?.text === path);
+    if (inside === undefined && !isCurrent && path.startsWith('/')) folders.push(posix.dirname(path));
+    values.push([role, inside ?? path]);
+  }
+  const mounts = folders.length > 0 && container?.mount ? container.mount(unique(folders)) : [];
+  return mounts && { values, mounts };
+}
+
+/** @returns undefined if the program has no setting for a part of the change */
+export function planChange(connection: Connection, change: ClientChange): Splice[] | undefined {
+  const { source, section, rules, targets } = connection;
+  const files = placeFiles(connection, change);
+  if (files === undefined) return undefined;
+  const { values } = files;
+  const { scheme, serverName, endpoint: moved } = change;
+  if (serverName !== undefined) values.push(['serverName', serverName]);
+  const changes = new Map<Address, AddressChange>();
+  for (const { address, endpoint } of targets) {
+    const isMoved = moved?.of.url === endpoint.url;
+    const own: AddressChange = isMoved ? { host: moved.host, port: moved.port } : {};
+    const isHost = rules.settings.hosts?.includes(address.field.key);
+    if (own.port !== undefined && address.port === undefined && findField(section, rules.settings.port)) {
+      values.push(['port', String(own.port)]);
+      own.port = undefined;
+    }
+    if (scheme !== undefined && !endpoint.url.startsWith(`${scheme}:`)) {
+      if (connection.getScheme(isHost && !rules.settings.scheme ? undefined : scheme, change) !== scheme)
+        return undefined;
+      if (!isHost || (address.scheme && section.fields.includes(address.field))) own.scheme = scheme;
+      else if (rules.settings.scheme && !values.some(([role]) => role === 'scheme')) values.unshift(['scheme', scheme]);
+    }
+    changes.set(address, own);
+  }
+  const changeOf = (address: Address) => changes.get(address) ?? {};
+  const addresses = [...groupBy(changes.keys(), ({ value }) => value).values()].map((group) => {
+    const [first] = group;
+    if (first === undefined || section.fields.includes(first.field)) return changeAddresses(source, group, changeOf);
+    // The address is the program's default.
+    const text = formatAddress(first, changeOf(first));
+    if (text !== formatAddress(first))
+      values.unshift([rules.settings.hosts?.includes(first.field.key) ? 'hosts' : 'urls', text]);
+    return [];
+  });
+  return join([...addresses, setValues(connection, values), files.mounts]);
+}

@@ -1,0 +1,20 @@
+/** Guesses what a file is for from a name. */
+import type { FileRole } from './source.ts';
+
+/** "tlsCACert" becomes "tls ca cert". */
+export const splitName = (name: string): string =>
+  name
+    .replace(/([a-z\d])([A-Z])|([A-Z])([A-Z][a-z])/g, '$1$3 $2$4')
+    .toLowerCase()
+    .replace(/[^a-z\d]+/g, ' ')
+    .trim();
+
+/** The first match wins: "ca_cert" is a CA, and "cert_key" a key. */
+const ROLES: [FileRole, RegExp][] = [
+  ['ca', /\b(?:(?:etcd|tls|ssl|root)?ca(?:certs?|certificate|file|path|crt)?|trust\w*|root (?:cert\w*|cas?))\b/],
+  ['key', /\b(?:etcd|tls|ssl|priv|private|client)?key(?:file|path)?\b/],
+  ['certificate', /\b(?:etcd|tls|ssl|client)?(?:cert|certificate|crt)(?:file|path)?\b/],
+];
+
+export const guessRole = (name: string): FileRole | undefined =>
+  ROLES.find(([, pattern]) => pattern.test(splitName(name)))?.[0];

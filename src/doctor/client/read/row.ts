@@ -1,0 +1,28 @@
+/** A row of the table of clients, and the parts that rows share. */
+import type { ClientLimits, ClientProgram } from '../types.ts';
+import type { Format, Rules } from './source.ts';
+
+export interface Client extends Rules {
+  program: ClientProgram;
+  /** Its usual configuration files on a host. `*` is a shell wildcard. */
+  paths: string[];
+  /** The first one that finds a connection is used. */
+  formats: Format[];
+  /** Recognizes its YAML file even if that has a syntax error. */
+  marker?: RegExp;
+  /** Read from source code, so the result is a guess. */
+  isLibrary?: true;
+}
+
+export const OPENSSL: ClientLimits = { acceptsCommonName: true, needsRoot: true };
+
+/** etcd's Go client uses TLS for an address without a scheme if it has TLS settings. */
+export const GO = {
+  api: 'grpc',
+  usesTls: ({ scheme, hasTlsSettings }) => (scheme ? scheme === 'https' : hasTlsSettings),
+} satisfies Partial<Rules>;
+
+/** Spells each setting in all the ways in which the program takes it. */
+export const spell = (settings: Rules['settings'], forms: (name: string) => string[]): Rules['settings'] =>
+  Object.fromEntries(Object.entries(settings).map(([role, names]) => [role, names.flatMap(forms)]));
+export const toVariable = (name: string): string => name.toUpperCase().replace(/[-.]/g, '_');

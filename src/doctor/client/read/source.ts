@@ -1,0 +1,199 @@
+/** What all formats have in common: settings with their positions in the text, and changes at such positions. */
+import type { Edit } from '../../types.ts';
+import type { ClientApi } from '../types.ts';
+
+export interface ReadOptions {
+  fileName?: string | undefined;
+  /** Expands variables and `~` in command lines, and supplies ETCDCTL_*. */
+  environment?: Record<string, string | undefined> | undefined;
+  /** For pasted text: reads only programs of the table, and only connections that clearly go to etcd. */
+  knownOnly?: boolean | undefined;
+}
+
+export interface Source extends ReadOptions {
+  text: string;
+  lineStarts: number[];
+}
+
+/** Offsets in the text; -1 for what comes from the environment. */
+export interface Span {
+  start: number;
+  end: number;
+}
+
+export interface Value extends Span {
+  /** Unquoted, with variables expanded. */
+  text: string;
+  /** Quotes another value for this place. */
+  write(text: string): string;
+}
+
+export interface Field extends Span {
+  /** As the table names it: "--cacert", "etcd3.cacert". */
+  key: string;
+  /** As the text names it: "cacert". */
+  name: string;
+  values: Value[];
+}
+
+/** Replaces a span, or adds a line after the one that contains `after`. `context` is the part that the user is shown. */
+export type Splice = (Span & { text: string; context?: Span }) | { after: number; text: string };
+export type Pair = [key: string, value: string];
+export type FileRole = 'ca' | 'certificate' | 'key';
+export type Scheme = 'http' | 'https';
+
+/** Each role has its setting names, in order of precedence. New settings get the first name that fits the format. */
+type Role =
+  | FileRole
+  /** Addresses that may have a scheme. */
+  | 'urls'
+  /** Addresses that must not have one. */
+  | 'hosts'
+  | 'port'
+  | 'scheme'
+  | 'serverName'
+  | 'path'
+  /** True turns verification off. */
+  | 'insecure'
+  /** False turns verification off. */
+  | 'verify'
+  /** False turns TLS on. */
+  | 'plain'
+  | 'login'
+  | 'passphrase'
+  /** Stands in for a file, but is not a path to one. */
+  | `${FileRole}Data`;
+
+export interface Rules {
+  api: ClientApi;
+  path?: string;
+  settings: Partial<Record<Role, string[]>>;
+  /** Default: only if the URL or the scheme setting says https. */
+  usesTls?(facts: { scheme: Scheme | undefined; hasCa: boolean; hasTlsSettings: boolean }): boolean;
+  /** Whether it verifies the server where no setting decides. Default: yes. */
+  verifies?: boolean | 'with-ca';
+  /** The name that it expects without a server name setting; false for none. Default: the host that it dials. */
+  expectedName?: string | false;
+  defaultEndpoint?: string;
+  /** A general HTTP client: the default ports are 80 and 443, and not every address is etcd's. */
+  isGeneral?: true;
+  /** Default: the working directory. */
+  base?: 'config';
+  /** Where people put TLS settings that the program does not read. */
+  misplaced?: RegExp;
+}
+
+export interface Mount {
+  inside: string;
+  /** Absent for a volume that is not a folder of the host. */
+  host?: string | undefined;
+}
+
+/** The settings of one connection. */
+export interface Section {
+  start: number;
+  style: 'key' | 'flag' | 'variable';
+  /** Of two fields with the same key, the later one wins. Addresses add up. */
+  fields: Field[];
+  /** @returns undefined if the settings cannot be added */
+  add(settings: Pair[]): Splice[] | undefined;
+  /** For settings that are written together, such as positional arguments. Takes the place of `add`. */
+  rewrite?: { keys: string[]; write(settings: Pair[]): Splice[] | undefined };
+  /** Where this connection differs from its row. */
+  rules?: Partial<Rules>;
+  /** Present if the program runs in a container. */
+  container?: { mounts: Mount[]; mount?(folders: string[]): Splice[] | undefined } | undefined;
+  /** The name of the job or backend. */
+  label?: string;
+  /** Sections of one group become one connection if their TLS settings are the same. */
+  group?: unknown;
+  /** Addresses to dial in place of "host:port". */
+  resolved?: Map<string, string>;
+  /** Why there is nothing to check here. */
+  obstacle?: string | undefined;
+  assumptions?: string[];
+}
+
+export type Format = (source: Source) => Section[];
+
+export function createSource(raw: string, options: ReadOptions): Source {
+  const text = raw.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
+  return { ...options, text, lineStarts: [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)] };
+}
+
+/** Several rows share a parser, which should run once. */
+export function parseOnce<T>(parse: (source: Source) => T): (source: Source) => T {
+  const results = new WeakMap<Source, T>();
+  return (source) => {
+    if (!results.has(source)) results.set(source, parse(source));
+    return results.get(source) as T;
+  };
+}
+
+/** From 1; 0 for the environment. */
+export function getLine({ lineStarts }: Source, offset: number): number {
+  let [low, high] = [0, lineStarts.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((lineStarts[middle] ?? 0) <= offset) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+export function getLineSpan(source: Source, offset: number): Span {
+  const line = getLine(source, offset);
+  return { start: source.lineStarts[line - 1] ?? 0, end: (source.lineStarts[line] ?? source.text.length + 1) - 1 };
+}
+
+export const slice = ({ text }: Source, { start, end }: Span): string => (start < 0 ? '' : text.slice(start, end));
+
+/** The text between the start of the line and the offset. */
+export const getLead = (source: Source, offset: number): string =>
+  source.text.slice(getLineSpan(source, offset).start, offset);
+
+export const getIndent = (source: Source, offset: number): string => /^\s*/.exec(getLead(source, offset))?.[0] ?? '';
+
+export function findField({ fields }: Pick<Section, 'fields'>, keys: readonly string[] = []): Field | undefined {
+  for (const key of keys) {
+    const field = fields.findLast((each) => each.key === key && each.values[0]?.text !== '');
+    if (field !== undefined) return field;
+  }
+  return undefined;
+}
+
+export const findText = (section: Pick<Section, 'fields'>, keys?: readonly string[]): string | undefined =>
+  findField(section, keys)?.values[0]?.text;
+
+export const isPlainWord = (text: string): boolean => /^[\w./][\w@+=:./-]*$/.test(text) && !text.endsWith(':');
+
+/** @returns [] if a change spans lines, which an `Edit` cannot express */
+export function toEdits(source: Source, splices: readonly Splice[]): Edit[] {
+  const distinct = [...new Map(splices.map((splice) => [JSON.stringify(splice), splice])).values()];
+  const inline = distinct.filter((splice) => 'start' in splice).sort((a, b) => a.start - b.start || a.end - b.end);
+  const groups: (Span & { splices: typeof inline })[] = [];
+  for (const splice of inline) {
+    const { start, end } = splice.context ?? splice;
+    const last = groups.at(-1);
+    if (last === undefined || start >= last.end) groups.push({ start, end, splices: [splice] });
+    else Object.assign(last, { end: Math.max(end, last.end), splices: [...last.splices, splice] });
+  }
+  const edits: Edit[] = [];
+  for (const group of groups) {
+    const line = getLineSpan(source, group.start);
+    if (group.end > line.end) return [];
+    // `old` stands for its first occurrence in the line.
+    while (source.text.indexOf(slice(source, group), line.start) < group.start) group.start--;
+    let [text, at] = ['', group.start];
+    for (const splice of group.splices)
+      [text, at] = [text + source.text.slice(at, splice.start) + splice.text, splice.end];
+    text += source.text.slice(at, group.end);
+    if (text !== slice(source, group))
+      edits.push({ line: getLine(source, group.start), old: slice(source, group), text });
+  }
+  const added = distinct.filter((splice) => 'after' in splice);
+  return [
+    ...edits,
+    ...added.flatMap(({ after, text }) => text.split('\n').map((row) => ({ line: getLine(source, after), text: row }))),
+  ].sort((a, b) => a.line - b.line);
+}

@@ -1,0 +1,173 @@
+/** The rows of command-line tools and libraries. */
+import type { ClientLimits } from '../types.ts';
+import { commandLines, readCurl, readEtcdctl, readRequest, variables } from './commands.ts';
+import { guessed } from './guess.ts';
+import { type Client, GO, OPENSSL, spell, toVariable } from './row.ts';
+import type { Format } from './source.ts';
+
+const etcdctlForms = (name: string) => [`--${name}`, toVariable(`etcdctl-${name}`)];
+
+const refineEtcdctl = readEtcdctl({
+  api: 'http',
+  path: '/v2/members',
+  usesTls: ({ scheme }) => scheme === 'https',
+  settings: spell(
+    {
+      urls: ['endpoints', 'endpoint', 'peers'],
+      ca: ['ca-file'],
+      certificate: ['cert-file'],
+      key: ['key-file'],
+      login: ['username'],
+    },
+    etcdctlForms,
+  ),
+});
+
+const library = (id: string, name: string, limits: ClientLimits, format: Format) => ({
+  program: { id, name, limits, reload: 'rerun' as const },
+  paths: [],
+  formats: [format],
+  settings: {},
+  isLibrary: true as const,
+});
+const PYTHON_NAMES = { ca: 'ca_cert', certificate: 'cert_cert', key: 'cert_key' };
+
+export const TOOLS: Client[] = [
+  {
+    program: { id: 'etcdctl', name: 'etcdctl', limits: {}, reload: 'rerun' },
+    paths: ['/etc/profile.d/etcdctl.sh', '/etc/etcdctl.env', '/etc/etcd/etcdctl.env'],
+    formats: [
+      commandLines(/etcdctl/, {
+        word: /^(?:[^=\s]*\/)?etcdctl(?:\.exe)?$/,
+        prefix: 'ETCDCTL_',
+        switches: /^--insecure/,
+        refine: refineEtcdctl,
+      }),
+      variables('ETCDCTL_', refineEtcdctl),
+    ],
+    ...GO,
+    defaultEndpoint: '127.0.0.1:2379',
+    settings: spell(
+      {
+        urls: ['endpoints'],
+        ca: ['cacert'],
+        certificate: ['cert'],
+        key: ['key'],
+        insecure: ['insecure-skip-tls-verify'],
+        plain: ['insecure-transport'],
+        login: ['user'],
+      },
+      etcdctlForms,
+    ),
+    misplaced: /^--|^ETCDCTL_/,
+  },
+  {
+    program: {
+      id: 'curl',
+      name: 'curl',
+      limits: { acceptsCommonName: true, readsKeyFromCertificate: true },
+      reload: 'rerun',
+    },
+    paths: [],
+    formats: [
+      commandLines(/curl/, { word: /^(?:[^=\s]*\/)?curl(?:\.exe)?$/, switches: /^--insecure$/, refine: readCurl }),
+    ],
+    api: 'http',
+    isGeneral: true,
+    settings: {
+      urls: ['URL'],
+      ca: ['--cacert', 'CURL_CA_BUNDLE'],
+      caData: ['--capath'],
+      certificate: ['--cert', '-E'],
+      key: ['--key'],
+      insecure: ['--insecure', '-k'],
+      passphrase: ['--pass'],
+      login: ['--user', '-u'],
+    },
+  },
+  {
+    program: {
+      id: 'wget',
+      name: 'wget',
+      limits: { acceptsCommonName: true, readsKeyFromCertificate: true },
+      reload: 'rerun',
+    },
+    paths: [],
+    formats: [commandLines(/wget/, { word: /^(?:[^=\s]*\/)?wget$/, switches: /^--no-/, refine: readRequest })],
+    api: 'http',
+    isGeneral: true,
+    settings: {
+      urls: ['URL'],
+      ca: ['--ca-certificate'],
+      caData: ['--ca-directory'],
+      certificate: ['--certificate'],
+      key: ['--private-key'],
+      insecure: ['--no-check-certificate'],
+      login: ['--user', '--http-user'],
+    },
+  },
+  {
+    ...library(
+      'jetcd',
+      'jetcd',
+      { acceptsCommonName: true, needsPkcs8: true },
+      guessed({
+        marker: /\bjetcd\b|\bClient\s*\.builder\(\)\s*\.(?:endpoints|target)/,
+        names: { ca: 'trustManager', certificate: 'keyManager', key: 'keyManager' },
+      }),
+    ),
+    ...GO,
+  },
+  {
+    ...library(
+      'etcd3gw',
+      'etcd3gw',
+      { needsRoot: true },
+      guessed({
+        marker: /\betcd3gw\b|\bEtcd3Client\([^)]{0,999}protocol/,
+        names: { ...PYTHON_NAMES, scheme: 'protocol' },
+        call: /\b(?:Etcd3Client|client)\(/,
+      }),
+    ),
+    api: 'gateway',
+  },
+  {
+    ...library(
+      'node-etcd3',
+      'etcd3 for Node.js',
+      OPENSSL,
+      guessed({
+        marker: /\bnew Etcd3\(/,
+        names: { ca: 'rootCertificate', certificate: 'certChain', key: 'privateKey' },
+      }),
+    ),
+    api: 'grpc',
+    usesTls: ({ scheme, hasTlsSettings }) => hasTlsSettings || scheme === 'https',
+  },
+  {
+    ...library(
+      'python-etcd3',
+      'python-etcd3',
+      OPENSSL,
+      guessed({
+        marker: /\betcd3\.(?:client|Etcd3Client)\(|^from etcd3 import/m,
+        names: PYTHON_NAMES,
+        call: /\b(?:Etcd3Client|client)\(/,
+      }),
+    ),
+    api: 'grpc',
+    usesTls: ({ hasCa }) => hasCa,
+  },
+  {
+    ...library(
+      'clientv3',
+      'Go clientv3',
+      {},
+      guessed({
+        marker: /\bclientv3\.(?:New|Config)\b/,
+        names: { ca: 'TrustedCAFile|RootCAs', certificate: 'CertFile|Certificates', key: 'KeyFile|Certificates' },
+      }),
+    ),
+    ...GO,
+  },
+];
