@@ -87,6 +87,7 @@ const PURE = [
     (part) => `src/ca/vault/${part}.ts`,
   ),
   'src/base/facts.ts',
+  'src/terminal/width.ts',
   'src/hosts/service-commands.ts',
   ...['members/edit', 'members/plan', 'members/update', 'renew/operation', 'repair/operation', 'restore/plan'].map(
     (part) => `src/operations/${part}.ts`,

@@ -38,7 +38,7 @@ const MARKS: Record<Heading['mark'], { mark: string; role?: Role }> = {
   bad: { mark: '✗', role: 'bad' },
   warn: { mark: '▲', role: 'warn' },
   unknown: { mark: '?', role: 'warn' },
-  ok: { mark: '●', role: 'ok' },
+  ok: { mark: '✓', role: 'ok' },
   note: { mark: '·' },
 };
 
@@ -51,6 +51,8 @@ export function renderSections(passages: readonly ReportSection[], cells: number
       before = undefined;
       return renderHeading(passage, cells);
     }
+    if (passage.kind === 'more')
+      return paragraph(t`${passage.text}: press e`, cells - 2, { indent: INDENT, role: 'dim' });
     const { label } = passage;
     const indent = INDENT + (label === undefined ? 0 : LABEL);
     const named = label !== undefined && label !== before;
@@ -61,10 +63,16 @@ export function renderSections(passages: readonly ReportSection[], cells: number
 }
 
 function renderBody(
-  passage: Exclude<ReportSection, { kind: 'head' | 'blank' }>,
+  passage: Exclude<ReportSection, { kind: 'head' | 'blank' | 'more' }>,
   { indent, cells, commandCells }: { indent: number; cells: number; commandCells: number },
 ): Line[] {
   const copied = (text: string): Line => line(' '.repeat(indent + 2), span(text, 'accent'));
+  if (passage.kind === 'command' && passage.item !== undefined) {
+    const joined = line(' '.repeat(indent), `${passage.item} `, span(passage.text, 'accent'));
+    if (width(joined) < commandCells) return [joined];
+    const { item, ...bare } = passage;
+    return [...paragraph(item, cells - 2, { indent }), ...renderBody(bare, { indent, cells, commandCells })];
+  }
   if (passage.kind === 'command')
     return passage.text
       .split('\n')

@@ -80,7 +80,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
         body={renderCommands(report.commands, columns)}
       />
     );
-  const matrices = before === undefined ? renderMatrices(report.matrices, columns) : [];
+  const matrices = all && before === undefined ? renderMatrices(report.matrices, columns) : [];
   const [cause, ...rest] = all ? report.details : report.summary;
   const fix: Rows = onFix && line('   ', accent('f'), t`  fixes it from here; shows the plan first`);
   return (
@@ -94,7 +94,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
         fix,
         renderSections(rest, columns),
         matrices.length > 0 && [BLANK, matrices],
-        before !== undefined && renderComparison(before, report, columns),
+        all && before !== undefined && renderComparison(before, report, columns),
       ]}
       about={t`Proved: there is no other explanation. Likely: the usual cause of this evidence. Possible: one of several causes, with steps to confirm it. Consequences are listed below their cause.`}
     />

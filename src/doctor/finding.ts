@@ -51,6 +51,7 @@ export function createFinding(
     explanation: cause.explanation,
     fix: {
       ...fill(cause.fix),
+      ...(cause.fix.procedure && { procedure: cause.fix.procedure }),
       ...(cause.fix.withoutQuorum && { withoutQuorum: true as const }),
       ...(cause.fix.by !== undefined && !observations.every(({ isManual }) => isManual) && { by: cause.fix.by }),
     },

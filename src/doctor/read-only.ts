@@ -1,40 +1,57 @@
-/** Which commands of a fix only look, so that they may stand beside a mere possibility. */
-import { isComplete } from './placeholders.ts';
-import type { Finding } from './types.ts';
-
-const MAX_LOOKED_AT = 3;
-const MAX_LOOKS = 2;
+/** Tells commands that only look from commands that change something. A command that is not known here counts as a change. */
 
 /** At the beginning of a command, after sudo and variables. With other arguments some of these programs change something. */
 const LOOKS = [
   /^(?:journalctl(?! .*--(?:vacuum|rotate|flush))|dmesg(?! .*(?:-[a-zA-Z]*[cC]|--(?:read-)?clear)))\b/,
-  /^systemctl (?:status|show|cat|list-units|is-active)\b/,
-  /^(?:rc-service \S+ status|rc-status)\b/,
-  /^(?:crictl|docker|podman|nerdctl|docker compose|kubectl(?: -n \S+)?|talosctl) (?:ps|logs|inspect|images|get|describe|version|service|etcd (?:members|status))\b/,
-  /^(?:date(?: -u)?|mount)$/,
-  /^openssl (?:x509|verify|s_client|crl|crl2pkcs7|pkcs7)\b(?!.* -out )/,
-  /^etcdctl (?:--\S+ )*(?:endpoint|member list|alarm list|auth status|version)\b/,
-  /^(?:ls|namei|stat|df|free|uname|getent|dig|ss|pgrep|grep|head|tail|cat|top|iostat|timedatectl timesync-status|ip -brief address|systemd-analyze verify)\b/,
+  /^systemctl (?:status|show|cat|list-[a-z-]+|is-[a-z]+|--failed)\b/,
+  /^(?:rc-service \S+ status|rc-status|supervisorctl (?:status|tail)|snap (?:logs|services)|k0s (?:status|etcd member-list))\b/,
+  /^(?:crictl|docker|podman|nerdctl|docker compose|(?:kubectl|oc|talosctl)(?: -n \S+| --kubeconfig=\S+)*) (?:ps|logs|inspect|images|get|describe|version|events|port|time|services?|(?:network|volume) (?:ls|inspect)|etcd (?:members|status|alarm list))(?: |$)/,
+  /^(?:date(?: -u)?|mount|env|timedatectl(?: timesync-status| status)?|ip (?:link|route|-brief address)|ipconfig|sort(?: -[nru]+)?|uniq(?: -c)?|base64)$/,
+  /^openssl (?:x509|verify|s_client|crl|crl2pkcs7|pkcs7|pkey|sha256)\b(?!.* -out )/,
+  /^etcdctl (?:--(?:user(?:name)?|endpoints|cacert|cert|key) \S+ |--\S+ )*(?:endpoint|get|watch|cluster-health|(?:member|alarm|user|role) list|(?:user|role) get|auth status|version)\b/,
+  /^(?:etcdutl (?:snapshot status|version)|go version|helm list|juju status|apt-cache|kubeadm (?:certs check-expiration|config images list))\b/,
+  /^[\w-]+ --(?:version|help)$/,
+  /^(?:firewall-cmd --list|ufw status|nft list|iptables (?:-t \w+ )?-S|aws ec2 describe-|ansible-inventory|pd-ctl -u \S+ (?:health|member)$|w32tm \/query|Get-|Resolve-)/,
+  /^curl(?!.* (?:-[a-zA-Z]*[XdoOTF]|--(?:data|request|output|upload))) /,
+  /^find(?!.* -(?:delete|exec (?!openssl x509 ))) /,
+  /^(?:ls|namei|stat|df|du|free|uname|getent|getconf|dig|ss|netstat|lsof|lsblk|findmnt|findstr|fuser -v|nc -[vz]+|ping|ps|pgrep|pidof|grep|head|tail|cat|cut|wc|awk|echo|printf|file|type|command -v|brew --prefix|sha256sum|ausearch|top|iotop|iostat|vmstat|systemd-analyze verify|Select-Object)(?: |$)/,
 ];
 
-const isLook = (command: string): boolean =>
-  LOOKS.some((look) => look.test(command.trim().replace(/^(?:sudo |[A-Z_]+=\S+ )+/, '')));
+/** What runs the rest of the line as another user, on another host or in a container. */
+const WRAPPER =
+  /^(?:sudo (?:-iu \S+ )?|[A-Z_]+=\S+ |ssh (?:-t )?\S+ |kubectl (?:-n \S+ )?exec .*? -- |oc -n \S+ rsh -c \S+ \S+ |(?:docker|podman|crictl) exec \S+ )+/;
+
+const SUBSTITUTION = /\$\(([^()]*)\)/g;
 
 /** Also in its parts: behind a pipe, and within $(…). */
 export function looksOnly(command: string): boolean {
-  const plain = command.replace(/ ?\d?(?:<|>) ?\/dev\/null|2>&1/g, '');
-  const outer = plain.replace(/"[^"$]*"|'[^']*'/g, '').split(/\$\(|[|;)]|&&/);
+  const remote = /^ssh (?:-t )?\S+ (["'])(.*)\1$/.exec(command)?.[2];
+  const plain = (remote ?? command).replace(/ ?\d?(?:<|>) ?\/dev\/null|2>&1|'[^']*'|\\;/g, '');
+  const inner = [...plain.matchAll(SUBSTITUTION)].map(([, each = '']) => each);
+  const all = [plain.replace(SUBSTITUTION, '_'), ...inner].join(';').replace(/"(?:[^"$`]|\$(?!\())*"/g, '_');
   return (
-    isComplete(command) && !/[<>`]/.test(outer.join('')) && outer.every((part) => part.trim() === '' || isLook(part))
+    !/[<>`(]/.test(all) &&
+    all.split(/[|;&\n]/).every((part) => {
+      const bare = part.trim().replace(WRAPPER, '');
+      return bare === '' || LOOKS.some((look) => look.test(bare));
+    })
   );
 }
 
-/** For users who would rather see for themselves than run another program: for the first findings, each command once. */
-export function listLooks(findings: readonly Finding[]): string[][] {
-  const shown = new Set<string>();
-  return findings.slice(0, MAX_LOOKED_AT).map(({ fix }) => {
-    const looks = fix.commands.filter((each) => looksOnly(each) && !shown.has(each)).slice(0, MAX_LOOKS);
-    for (const each of looks) shown.add(each);
-    return looks;
-  });
+export interface CommandRun {
+  isReadOnly: boolean;
+  commands: string[];
+}
+
+/** Keeps the order, since a check between two changes is part of the procedure. A comment goes with the next command. */
+export function groupByEffect(commands: readonly string[]): CommandRun[] {
+  const runs: CommandRun[] = [];
+  for (const [index, command] of commands.entries()) {
+    const meant = commands.slice(index).find((each) => !each.startsWith('#'));
+    const isReadOnly = meant !== undefined && looksOnly(meant);
+    const last = runs.at(-1);
+    if (last?.isReadOnly === isReadOnly) last.commands.push(command);
+    else runs.push({ isReadOnly, commands: [command] });
+  }
+  return runs;
 }

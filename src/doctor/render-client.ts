@@ -1,8 +1,8 @@
 /** Report sections for a client that was tested with its own settings. */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { code, head, type ReportSection, text } from './report-sections.ts';
-import type { ClientSummary, Edit, Finding } from './types.ts';
+import { head, type ReportSection, text } from './report-sections.ts';
+import type { ClientSummary, Finding } from './types.ts';
 
 const formatFile = ({ host, file }: { host?: string; file?: string }): string =>
   [host, file].filter((each) => each !== undefined).join(':');
@@ -13,18 +13,6 @@ export function formatSource(source: NonNullable<Finding['source']>): string {
   const place = [formatFile(source), line].filter((each) => each !== '').join(', ');
   return [place, source.text ?? ''].filter((each) => each !== '').join(':  ');
 }
-
-/** New lines at the same place share one instruction. */
-export const reportEdits = (edits: readonly Edit[], label?: string): ReportSection[] =>
-  edits.flatMap(({ line, old, text: added }, index) => {
-    if (old === undefined) {
-      const before = edits[index - 1];
-      const continues = before !== undefined && before.old === undefined && before.line === line;
-      return [...(continues ? [] : [text(t`Add after line ${line}:`, label)]), code(added, label)];
-    }
-    if (added === '') return [text(t`In line ${line}, remove ${old.trim()}`, label)];
-    return [text(t`In line ${line}, replace ${old.trim()} with:`, label), code(added, label)];
-  });
 
 const listChecks = ({ checks }: ClientSummary, state: ClientSummary['checks'][number]['state']): string[] =>
   checks.filter((check) => check.state === state).map(({ title }) => title);

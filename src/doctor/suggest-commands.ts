@@ -19,9 +19,12 @@ export interface EndpointsTarget {
 }
 
 const MAX_MEMBERS = 5;
+export const ASK_FOR_TARGET = 'etcd-wizard doctor';
 
 export function findSavedClusters({ lines }: Pick<Evidence, 'lines'>, saved: readonly SavedCluster[]): string[] {
-  const called = new Set(lines.flatMap(listMemberAddresses));
+  // A member that rejects a client logs the name by which it was dialed.
+  const dialed = lines.flatMap(({ fields }) => fields['server-name']?.toLowerCase() ?? []);
+  const called = new Set([...lines.flatMap(listMemberAddresses), ...dialed]);
   return saved
     .filter(({ addresses }) => addresses.some((each) => called.has(each.toLowerCase())))
     .map(({ name }) => name);
@@ -47,7 +50,7 @@ export function suggestCommands(evidence: Pick<Evidence, 'lines'>, saved: readon
   const known = findSavedClusters(evidence, saved);
   if (known.length > 0) return known.map((name) => `etcd-wizard doctor ${quote(name)}`);
   const { endpoints, cacert, cert, key, ssh } = suggestEndpoints(evidence);
-  if (endpoints === '') return ['etcd-wizard doctor'];
+  if (endpoints === '') return [ASK_FOR_TARGET];
   return [
     [
       `etcd-wizard doctor --endpoints ${quote(endpoints)}`,

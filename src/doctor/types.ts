@@ -129,12 +129,17 @@ export interface Edit {
   text: string;
 }
 
+/** Kinds of fixes that can cost data or the quorum if a step is skipped. */
+export type Procedure = 'member' | 'recovery';
+
 /** The steps that fit the cluster. */
 export interface SelectedFix extends Instructions, Pick<Fix, 'by'> {
   /** Changes to the file in the finding's `source`, made after the commands have run. */
   edits?: Edit[];
   /** The command that makes the client read its changed files; it comes last. */
   restart?: string;
+  /** Its steps remove a member or restore data. */
+  procedure?: Procedure;
   /** The cluster has no quorum. */
   withoutQuorum?: true;
 }

@@ -1,7 +1,11 @@
 import { BLANK, toText } from '../../components/lines.ts';
 import { renderMatrices, renderSections } from '../../components/screens/doctor-lines.ts';
+import { t } from '../base/language.ts';
 import type { Matrix } from '../doctor/matrix.ts';
-import type { ReportSection } from '../doctor/report-sections.ts';
+import { type ReportSection, text } from '../doctor/report-sections.ts';
+
+const nameFlag = (section: ReportSection): ReportSection =>
+  section.kind === 'more' ? text(t`${section.text}: --verbose`) : section;
 
 /**
  * A diagnosis as plain text, for `doctor` and for the support bundle's diagnosis.txt.
@@ -13,7 +17,7 @@ export const formatDiagnosis = (
   cells = Number.POSITIVE_INFINITY,
 ): string[] =>
   [
-    ...renderSections(sections, cells + 1, Number.POSITIVE_INFINITY),
+    ...renderSections(sections.map(nameFlag), cells + 1, Number.POSITIVE_INFINITY),
     ...(matrices.length === 0 ? [] : [BLANK, ...renderMatrices(matrices, cells + 1)]),
     // Without the screen's margin.
   ].map((line) => toText(line).slice(1).trimEnd());

@@ -239,18 +239,19 @@ describe('the doctor’s report', () => {
       columns,
       rows,
     );
-    await screen.shows('handshakes on the peer port');
+    await screen.shows('pi1 dials');
     return screen;
   };
 
-  test('shows finding, evidence, fix and matrix, and toggles all details on e', async () => {
+  test('shows finding, evidence and fix, and toggles all details and the matrix on e', async () => {
     const screen = await report();
     expect(screen.text()).toMatch(/evidence {2}pi1 dials/);
-    expect(screen.text()).toMatch(/pi1 +· +✓ +✗ name/);
+    expect(screen.text()).not.toContain('handshakes');
     await screen.press('e');
     await screen.shows('Everything that was seen');
+    expect(screen.text()).toMatch(/pi1 +· +✓ +✗ name/);
     await screen.press('e');
-    await screen.shows('handshakes on the peer port');
+    await screen.shows('e all evidence');
   });
 
   test('shows complete commands from the first column on c', async () => {
@@ -264,7 +265,7 @@ describe('the doctor’s report', () => {
     const copied = rows.slice(first, last + 1).map((row) => row.replace(/\\$/, '').trim());
     expect(copied.join(' ').replace(/ +/g, ' ')).toBe(fakeReport().commands[1]?.commands[0]);
     await screen.press(KEY.escape);
-    await screen.shows('handshakes on the peer port');
+    await screen.shows('pi1 dials');
   });
 
   test('offers f only if a fix is available', async () => {
@@ -292,6 +293,8 @@ describe('the doctor’s report', () => {
       40,
     );
     await screen.shows('✓ gone: pi3: A peer’s certificate');
+    await screen.press('e');
+    await screen.shows('handshakes');
     expect(screen.text()).toMatch(/before {5,}now/);
     expect(screen.text()).toMatch(/✗ name {4,}.*pi1 +· +✓ +✓/);
   });

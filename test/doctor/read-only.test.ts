@@ -1,8 +1,7 @@
-/** Commands that stand beside a mere possibility have to be harmless. */
+/** A command that a report labels as read-only has to be harmless. */
 
 import { expect, it } from 'vitest';
-import { listLooks, looksOnly } from '../../src/doctor/read-only.ts';
-import type { Finding } from '../../src/doctor/types.ts';
+import { groupByEffect, looksOnly } from '../../src/doctor/read-only.ts';
 
 it.each([
   'journalctl -u etcd -n 50 --no-pager',
@@ -14,6 +13,9 @@ it.each([
   'mount | grep /var/lib',
   'dmesg -T | tail -50',
   'date -u',
+  'openssl x509 -in CERTIFICATE-FILE -noout -text',
+  'sudo crictl exec $(sudo crictl ps --name etcd -q) etcdctl member list',
+  'ssh db2 systemctl cat etcd',
 ])('%s only looks', (command) => expect(looksOnly(command)).toBe(true));
 
 it.each([
@@ -29,12 +31,18 @@ it.each([
   'sudo mount /dev/sdb1 /var/lib/etcd',
   'sudo date -s 12:00',
   'sudo dmesg -C',
-  'openssl x509 -in CERTIFICATE-FILE -noout -text',
-])('%s does more, or cannot run as it stands', (command) => expect(looksOnly(command)).toBe(false));
+  `ssh -t pi@pi1 'sudo mv /var/lib/etcd /var/lib/etcd.old'`,
+  'kubectl exec POD -- etcdctl member remove 2a',
+  'curl -sS -X PUT http://pi1:2379/v2/keys/a',
+  'sudo ip route del blackhole 10.0.11.1',
+  'eval "$(etcd-wizard handoff etcdctl homelab)"',
+])('%s does more', (command) => expect(looksOnly(command)).toBe(false));
 
-it('listLooks has two commands for each of three findings, each once', () => {
-  const findings = [['rm a', 'ls a', 'ls b', 'ls c'], ['ls a', 'ls c'], ['ls $(ls d) '], ['ls e']].map(
-    (commands) => ({ fix: { commands } }) as Finding,
-  );
-  expect(listLooks(findings)).toEqual([['ls a', 'ls b'], ['ls c'], ['ls $(ls d) ']]);
+it('groups commands by their effect, in their order, with each comment above its command', () => {
+  const [stop, start, health] = ['sudo systemctl stop etcd', 'sudo systemctl start etcd', 'etcdctl endpoint health'];
+  expect(groupByEffect(['# on pi1', stop, start, '# wait', health, stop])).toEqual([
+    { isReadOnly: false, commands: ['# on pi1', stop, start] },
+    { isReadOnly: true, commands: ['# wait', health] },
+    { isReadOnly: false, commands: [stop] },
+  ]);
 });

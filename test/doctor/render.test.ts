@@ -1,10 +1,11 @@
-/** Parts of a report that no finding makes. */
+/** Parts of the full report that no finding makes. */
 
 import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import type { DialEvidence } from '../../src/doctor/evidence.ts';
 import { parsePaste } from '../../src/doctor/log/lines.ts';
-import { buildReportSections, type ReportInput } from '../../src/doctor/render.ts';
+import { buildReportSections } from '../../src/doctor/render.ts';
+import type { ReportInput } from '../../src/doctor/report-sections.ts';
 import type { Diagnosis, Finding } from '../../src/doctor/types.ts';
 import { writeBriefly } from './reports/brief.ts';
 
@@ -24,7 +25,7 @@ const build = (found: Partial<Diagnosis>, more: Partial<ReportInput> = {}) =>
     diagnosis: { findings: [], harmless: [], unknown: { lines: [], gather: [] }, gaps: [], ...found },
     evidence: EVIDENCE,
     catalogue: CATALOGUE,
-    full: false,
+    full: true,
     environment: {},
     ...more,
   });
@@ -55,16 +56,9 @@ describe('changes since the cluster last worked', () => {
   });
   const rows = (count: number) => since(count).changes.map(({ what }) => `  -: pi1: ${what}`);
 
-  it.each<[count: number, full: boolean, rows: string[]]>([
-    [0, false, []],
-    [6, false, [HEADING, ...rows(6)]],
-    [8, false, [HEADING, ...rows(6), '  -: … and 2 more']],
-    [8, true, [HEADING, ...rows(8)]],
-  ])('are limited in the short report: %i, full: %s', (count, full, expected) => {
-    expect(render({ findings: [FINDING], sinceHealthy: since(count) }, { full })).toEqual([
-      'Title (proved)',
-      ...expected,
-    ]);
+  it.each([0, 8])('are all listed: %i', (count) => {
+    const listed = count === 0 ? [] : [HEADING, ...rows(count)];
+    expect(render({ findings: [FINDING], sinceHealthy: since(count) })).toEqual(['Title (proved)', ...listed]);
   });
 
   it('are not repeated below a finding that has them', () => {
@@ -77,15 +71,14 @@ describe('changes since the cluster last worked', () => {
   });
 });
 
-it('harmless messages have one heading, and are explained in the full report', () => {
+it('harmless messages have one heading, and are explained', () => {
   const harmless = [
     { ...FINDING, title: 'One', evidence: ['first line', 'second line'], fix: { words: ['Nothing.'], commands: [] } },
     { ...FINDING, title: 'Two', fix: { words: ['Wait.'], commands: [] } },
   ];
   const start = ['Title (proved)', 'Harmless: nothing to fix (ok)', '  -: One.', '  -: first line'];
   const [two, why] = [['  -: Two.', '  -: Wait.'], '  -: Explanation'];
-  expect(render({ findings: [FINDING], harmless })).toEqual([...start, ...two]);
-  expect(render({ findings: [FINDING], harmless }, { full: true })).toEqual([...start, why, ...two, why]);
+  expect(render({ findings: [FINDING], harmless })).toEqual([...start, why, ...two, why]);
 });
 
 it('the command that adopts a cluster has a heading of its own', () => {
@@ -103,39 +96,15 @@ describe('possible causes', () => {
     title,
     ...more,
   });
-  const [ONE, FOUR] = [[possible('A')], [...'ABCD'].map((title) => possible(title))];
+  const ONE = [possible('A')];
   const headings = (rows: string[]) => rows.filter((row) => !row.startsWith(' '));
-  const DECIDES = '  find out: This check decides, and changes nothing.';
 
-  it.each([
-    ['etcd-wizard doctor', `${DECIDES} It asks for the endpoints and for a client’s files.`],
-    ['etcd-wizard doctor lab', DECIDES],
-  ])('begin with the check %s, once', (check, said) => {
-    expect(render({ findings: ONE }, { next: [check] })).toEqual(['A (possible)', said, `  -: ${check}`]);
-  });
-
-  it('are numbered, and a fourth one is not left out', () => {
-    const sections = build({ findings: FOUR });
-    expect(sections.slice(1)).toMatchObject(
-      [...'ABCD'].map((title, index) => ({ item: `${index + 1}.`, text: `${title}.` })),
-    );
-  });
-
-  it('are three titles beside a finding', () => {
-    expect(render({ findings: [FINDING, ...FOUR] }).slice(1)).toEqual([
-      'Also possible (possible)',
-      '  -: A.',
-      '  -: B.',
-      '  -: C.',
+  it('begin with the next step, once', () => {
+    expect(render({ findings: ONE }, { next: ['etcd-wizard doctor lab'] })).toEqual([
+      'A (possible)',
+      '  find out: Next, inspect the cluster (read-only):',
+      '  find out: etcd-wizard doctor lab',
     ]);
-  });
-
-  it.each([
-    [false, 4],
-    [true, 5],
-  ])('have four pieces of evidence unless the report is full: %s', (full, count) => {
-    const rows = render({ findings: [possible('A', { evidence: [...'vwxyz'] })] }, { full });
-    expect(rows.filter((row) => /evidence: \w$/.test(row))).toHaveLength(count);
   });
 
   it.each<[Finding[], string[] | undefined, string[]]>([
@@ -158,42 +127,29 @@ describe('possible causes', () => {
     const catalogue = { causes, symptoms: [] };
     const ALL = ['B: is b.', 'c: is c.', 'd: is d.'];
 
-    it.each<[Partial<Finding>, boolean, string[]]>([
-      [{ certainty: 'likely' }, false, ALL.slice(0, 2)],
-      [{ certainty: 'likely' }, true, ALL],
-      [{ certainty: 'likely', under: 'b' }, false, []],
-      [{}, false, []],
-    ])('are for %j, full: %s', (more, full, expected) => {
-      expect(listTexts('or else', { findings: [{ ...FINDING, ...more }] }, { catalogue, full })).toEqual(expected);
-    });
-
-    it('are not listed again', () => {
-      const rows = render({ findings: [{ ...FINDING, certainty: 'likely' }, possible('B'), ...ONE] }, { catalogue });
-      expect(rows.slice(-2)).toEqual(['Also possible (possible)', '  -: A.']);
+    it.each<[Partial<Finding>, string[]]>([
+      [{ certainty: 'likely' }, ALL],
+      [{}, []],
+    ])('are for %j', (more, expected) => {
+      expect(listTexts('or else', { findings: [{ ...FINDING, ...more }] }, { catalogue })).toEqual(expected);
     });
   });
 });
 
-it.each<[Finding[], boolean, boolean]>([
-  [[], false, true],
-  [[FINDING], false, false],
-  [[FINDING], true, true],
-])(
-  'unknown lines come with links and what to gather where nothing was found, or in full: %#',
-  (findings, full, isOpen) => {
-    const found = { findings, unknown: { lines: ['a', 'b'], gather: ['All.'], search: ['https://a'] } };
-    expect(render(found, { full })).toContain('Unknown lines (unknown)');
-    const last = ['search', 'gather'].flatMap((label) => listTexts(label, found, { full }).slice(-1));
-    expect(last).toEqual(isOpen ? ['https://a', 'All.'] : []);
-  },
-);
+it('unknown lines come with links and what to gather', () => {
+  const found = { findings: [FINDING], unknown: { lines: ['a', 'b'], gather: ['All.'], search: ['https://a'] } };
+  expect(render(found)).toContain('Unknown lines (unknown)');
+  expect(['search', 'gather'].flatMap((label) => listTexts(label, found).slice(-1))).toEqual(['https://a', 'All.']);
+});
 
-it.each<[Finding[], string]>([
-  [[FINDING], 'To inspect the cluster itself'],
-  [[FINDING, { ...FINDING, certainty: 'likely' }], 'To confirm the cause'],
-  [[], 'To confirm the cause'],
-])('the next command inspects a cluster whose causes are proved, and confirms others: %#', (findings, title) => {
-  expect(render({ findings }, { next: ['a'] }).at(-2)).toContain(title);
+it('labels commands that only look apart from those that change something, in their order', () => {
+  const commands = ['etcdctl endpoint status', 'etcdctl compact REVISION', 'etcdctl defrag', 'etcdctl alarm list'];
+  expect(render({ findings: [{ ...FINDING, fix: { words: [], commands } }] }).slice(1)).toEqual([
+    '  inspect: etcdctl endpoint status',
+    '  change: With your own values: etcdctl compact <revision>',
+    '  change: etcdctl defrag',
+    '  inspect: etcdctl alarm list',
+  ]);
 });
 
 describe('a log without a finding', () => {

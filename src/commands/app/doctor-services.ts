@@ -1,11 +1,9 @@
 /** The app's doctor, using the same code as the `doctor` command. Large modules are loaded on first use. */
 
-import type { CommandGroup, DoctorReport, DoctorServices } from '../../../components/doctor-services.ts';
+import type { DoctorReport, DoctorServices } from '../../../components/doctor-services.ts';
 import { t } from '../../base/language.ts';
-import { nameProgram } from '../../base/program-name.ts';
 import type { RememberedSecrets } from '../../ca/remembered-secrets.ts';
 import type { Remediation } from '../../doctor/fix/remediation.ts';
-import { isComplete } from '../../doctor/placeholders.ts';
 import type { EndpointsTarget } from '../../doctor/suggest-commands.ts';
 import type { Finding } from '../../doctor/types.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -38,16 +36,17 @@ export function createDoctorServices(
   });
   return {
     async explain(text) {
-      const [{ explainText }, { listSavedClusters }, { findSavedClusters, suggestCommands, suggestEndpoints }] =
+      const [{ explainText }, { listSavedClusters }, { findSavedClusters, suggestEndpoints }, { suggestNextSteps }] =
         await Promise.all([
           import('../../doctor/explain-text.ts'),
           import('../doctor/explain.ts'),
           import('../../doctor/suggest-commands.ts'),
+          import('../../doctor/next-step.ts'),
         ]);
       const { evidence, diagnosis } = explainText(text, { now: Date.now() });
       const open = diagnosis.findings.length > 0 || diagnosis.unknown.lines.length > 0;
       const saved = await listSavedClusters(io);
-      const next = open ? suggestCommands(evidence, saved) : [];
+      const next = suggestNextSteps({ evidence, diagnosis }, saved);
       const { nameCluster } = await import('../doctor/report.ts');
       const report = await buildReport(io, t`Pasted text`, { evidence, diagnosis: nameCluster(diagnosis, next) }, next);
       const [profile] = findSavedClusters(evidence, saved);
@@ -61,14 +60,19 @@ export function createDoctorServices(
       return CATALOGUE.symptoms.map(({ id, meaning: words, example: line }) => ({ id, words, line }));
     },
     async explainSymptom(id) {
-      const [{ CATALOGUE }, { EMPTY_EVIDENCE, diagnoseSymptom }, { suggestCommands }] = await Promise.all([
+      const [{ CATALOGUE }, { EMPTY_EVIDENCE, diagnoseSymptom }, { suggestNextSteps }] = await Promise.all([
         import('../../doctor/catalogue.ts'),
         import('../../doctor/diagnose-symptom.ts'),
-        import('../../doctor/suggest-commands.ts'),
+        import('../../doctor/next-step.ts'),
       ]);
       const evidence = EMPTY_EVIDENCE;
       const diagnosis = diagnoseSymptom(id, CATALOGUE);
-      const report = await buildReport(io, t`Possible causes`, { evidence, diagnosis }, suggestCommands(evidence, []));
+      const report = await buildReport(
+        io,
+        t`Possible causes`,
+        { evidence, diagnosis },
+        suggestNextSteps({ evidence, diagnosis }, []),
+      );
       return { ...report, inspectable: readEndpoints() };
     },
     readEndpoints,
@@ -151,10 +155,11 @@ async function buildReport(
   { evidence, diagnosis }: Inspection,
   next: readonly string[],
 ): Promise<DoctorReport> {
-  const [{ CATALOGUE }, { buildReportSections }, { buildMatrices }] = await Promise.all([
+  const [{ CATALOGUE }, { buildReportSections }, { buildMatrices }, { groupCommands }] = await Promise.all([
     import('../../doctor/catalogue.ts'),
     import('../../doctor/render.ts'),
     import('../../doctor/matrix.ts'),
+    import('../../doctor/command-groups.ts'),
   ]);
   const input = { evidence, diagnosis, catalogue: CATALOGUE, next, environment };
   return {
@@ -165,32 +170,6 @@ async function buildReport(
     commands: groupCommands(pickSure(diagnosis.findings), next, environment),
     matrices: buildMatrices(evidence, diagnosis.findings, CATALOGUE),
   };
-}
-
-/** Lists each complete command once, under the first cause that needs it. A single group needs no title. */
-function groupCommands(
-  findings: readonly Finding[],
-  next: readonly string[],
-  environment: NodeJS.ProcessEnv,
-): CommandGroup[] {
-  const known = new Set<string>();
-  const fresh = (commands: readonly string[]) =>
-    commands
-      .filter((each) => {
-        const isNew = !known.has(each) && isComplete(each);
-        known.add(each);
-        return isNew;
-      })
-      .map((each) => nameProgram(each, environment));
-  const ifSo = (certainty: Finding['certainty']) => (certainty === 'possible' ? t`If this is the cause: ` : '');
-  const groups = [
-    ...findings.map(({ title, certainty, fix }) => ({
-      title: `${ifSo(certainty)}${title}`,
-      commands: fresh(fix.commands),
-    })),
-    { title: t`To confirm the cause`, commands: fresh(next) },
-  ].filter(({ commands }) => commands.length > 0);
-  return groups.length === 1 ? groups.map(({ commands }) => ({ commands })) : groups;
 }
 
 const formatTargetTitle = (target: EndpointsTarget): string =>

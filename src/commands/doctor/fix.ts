@@ -158,7 +158,7 @@ async function reportFixes(
     return code;
   }
   if (!mended) {
-    if (after.findings.length > 0) io.out(t`No automatic fix available. Run the commands above.`);
+    if (after.findings.length > 0) io.out(t`No automatic fix is available.`);
     return code;
   }
   io.out('');

@@ -98,7 +98,7 @@ async function diagnose({ io, services }: MenuTools, target: DiagnoseTarget, bef
 
 function printReport({ io }: MenuTools, { summary, details, matrices }: DoctorReport, full = io.flags.verbose): void {
   const cells = io.stdout.isTTY ? Math.min(io.stdout.columns, 110) - 1 : undefined;
-  for (const line of formatDiagnosis(full ? details : summary, matrices, cells)) io.out(line, 'as-is');
+  for (const line of formatDiagnosis(full ? details : summary, full ? matrices : [], cells)) io.out(line, 'as-is');
 }
 
 /** Inspects a saved cluster, then offers all evidence and the fix. */

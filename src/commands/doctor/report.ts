@@ -3,6 +3,7 @@ import { quote } from '../../base/quote.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { fixWithoutProfile, fixWithProfile } from '../../doctor/fix/by-setting.ts';
+import { chooseFix, hasMemberList, requireHosts } from '../../doctor/fix/choose.ts';
 import { buildMatrices } from '../../doctor/matrix.ts';
 import { withReleasedIds } from '../../doctor/released-ids.ts';
 import { buildReportSections } from '../../doctor/render.ts';
@@ -25,9 +26,9 @@ export const fillProfileName = (diagnosis: Diagnosis, profile: string): Diagnosi
 
 export const dropProfileCommands = (diagnosis: Diagnosis): Diagnosis => mapFindings(diagnosis, fixWithoutProfile);
 
-/** Commands for the saved cluster that a log is about. @param next as `suggestCommands` */
-export function nameCluster(diagnosis: Diagnosis, [first = '']: readonly string[]): Diagnosis {
-  const known = /^etcd-wizard doctor ([a-z0-9-]+)$/.exec(first)?.[1];
+/** Commands for the saved cluster that a log is about. @param next as `suggestNextSteps` */
+export function nameCluster(diagnosis: Diagnosis, next: readonly string[]): Diagnosis {
+  const [known] = next.flatMap((each) => /^etcd-wizard doctor ([a-z0-9-]+)$/.exec(each)?.[1] ?? []);
   return known === undefined ? dropProfileCommands(diagnosis) : fillProfileName(diagnosis, known);
 }
 
@@ -39,16 +40,35 @@ export interface ReportInput {
   /** Path of the support bundle. */
   bundle?: string | undefined;
   profile?: unknown;
+  /** Of a saved cluster, whose findings `--fix` may repair. */
+  name?: string;
+}
+
+function findFixCommand({ evidence, diagnosis, name }: ReportInput): string | undefined {
+  if (name === undefined) return undefined;
+  const [first] = requireHosts(diagnosis, evidence);
+  if (first === undefined || first.certainty === 'possible') return undefined;
+  const isAutomatic = chooseFix({ findings: [first] }, new Set(), hasMemberList(evidence), true) !== undefined;
+  return isAutomatic ? `etcd-wizard doctor ${quote(name)} --fix` : undefined;
 }
 
 /** Prints a diagnosis. @returns 0 nothing found, 5 findings */
 export async function printReport(io: CommandIo, shown: ReportInput): Promise<number> {
   const { evidence, diagnosis, next, bundle } = shown;
   const matrices = buildMatrices(evidence, diagnosis.findings, CATALOGUE);
+  const fixCommand = findFixCommand(shown);
   const report = (full: boolean, cells?: number) =>
     formatDiagnosis(
-      buildReportSections({ evidence, diagnosis, catalogue: CATALOGUE, full, next, environment: io.environment }),
-      matrices,
+      buildReportSections({
+        evidence,
+        diagnosis,
+        catalogue: CATALOGUE,
+        full,
+        next,
+        fixCommand,
+        environment: io.environment,
+      }),
+      full ? matrices : [],
       cells,
     );
   if (io.flags.json) io.out(formatJsonLine({ ...withReleasedIds(diagnosis), matrices, next }));

@@ -88,10 +88,9 @@ function assertOptionsFit(profile: string | undefined, options: DoctorOptions): 
 async function explainLog(io: CommandIo, { explain = '', explainFile, bundle }: DoctorOptions): Promise<number> {
   const { explainInput, listSavedClusters } = await import('./explain.ts');
   const { nameCluster, printReport } = await import('./report.ts');
-  const { suggestCommands } = await import('../../doctor/suggest-commands.ts');
+  const { suggestNextSteps } = await import('../../doctor/next-step.ts');
   const { evidence, diagnosis } = await explainInput(io, explain, explainFile);
-  const isClear = diagnosis.findings.length === 0 && diagnosis.unknown.lines.length === 0;
-  const next = isClear ? [] : suggestCommands(evidence, await listSavedClusters(io));
+  const next = suggestNextSteps({ evidence, diagnosis }, await listSavedClusters(io));
   return printReport(io, { evidence, diagnosis: nameCluster(diagnosis, next), next, bundle });
 }
 
@@ -111,7 +110,7 @@ async function diagnoseProfile(io: CommandIo, name: string, options: DoctorOptio
   const { evidence, diagnosis } = await inspectProfile(io, loaded, await createInspectOptions(io, options));
   const { fillProfileName, printReport } = await import('./report.ts');
   const named = fillProfileName(diagnosis, name);
-  return printReport(io, { evidence, diagnosis: named, next: [], bundle: options.bundle, profile: loaded.file });
+  return printReport(io, { evidence, diagnosis: named, next: [], bundle: options.bundle, profile: loaded.file, name });
 }
 
 async function diagnoseEndpoints(io: CommandIo, options: DoctorOptions): Promise<number> {

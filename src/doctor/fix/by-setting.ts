@@ -5,6 +5,7 @@ import type { FixableCause } from '../finding.ts';
 import { isLoopback } from '../rules/evidence-queries.ts';
 import { type Cause, type Finding, type Fix, getStepText, type Step, type Steps, withText } from '../types.ts';
 import { type Situation, selectSteps } from './needs.ts';
+import { findProcedure } from './procedures.ts';
 import { type Command, describeService, type Service } from './service.ts';
 import { BY_SETTING, type Setting } from './steps-by-setting.ts';
 import { BY_SURROUNDINGS } from './steps-by-surroundings.ts';
@@ -69,12 +70,14 @@ export function selectFix(
     situation,
     'withProfile',
   );
+  const procedure = findProcedure([...words, ...commands], situation);
   const page = PAGES.find(([command]) => ownCommands.some((each) => each.startsWith(`etcd-wizard ${command} `)))?.[1];
   return {
     fix: {
       ...(fix.by && { by: fix.by }),
       words: usual,
       commands: selectSteps(commands, situation, 'command'),
+      ...(procedure && { procedure }),
       ...(withoutQuorum && { withoutQuorum }),
     },
     ...(ofProfile && {

@@ -30,20 +30,21 @@ const outline = ({ title, findings, commands }: DoctorReport) =>
 it('offers the commands of possible causes only if no cause is surer', async () => {
   expect(outline(await open().explain(REFUSED))).toMatchInlineSnapshot(`
     "Pasted text: member-down (possible), listens-elsewhere (possible), service-restarts (possible)
-    If this is the cause: A member is not running, so no program listens on its port
+    If this is the cause: A member is not running, so no program listens on its port (read-only)
       sudo ss -ltnp | grep -E ":(2379|2380)"
-    If this is the cause: etcd listens on another address or port than the one that is dialled
+    If this is the cause: etcd listens on another address or port than the one that is dialled (read-only)
       sudo ss -ltnp | grep etcd
-    To confirm the cause
+    Next step (read-only)
       etcd-wizard doctor --endpoints https://10.0.11.1:2379 --ssh 10.0.11.1"
   `);
   expect(outline(await open().explain(`${REFUSED}\n${FULL}`))).toMatchInlineSnapshot(`
     "Pasted text: quota-exceeded (proved), member-down (possible), listens-elsewhere (possible), service-restarts (possible)
-    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE)
+    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (read-only)
       etcdctl endpoint status -w json
+    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (makes changes)
       etcdctl --command-timeout=60s defrag --cluster
       etcdctl alarm disarm
-    To confirm the cause
+    Next step (read-only)
       etcd-wizard doctor --endpoints https://10.0.11.1:2379 --ssh 10.0.11.1"
   `);
 });
@@ -65,11 +66,11 @@ it('proposes what to inspect: the saved cluster, else the pasted address, else t
   expect(await propose(REFUSED, shell)).toEqual({ profile: 'attic' });
 });
 
-it('proposes nothing for a log without a fault', async () => {
+it('still has a next step for a log without a fault', async () => {
   const { findings, commands, inspectable } = await open().explain(
     '{"level":"info","ts":"2026-01-01T00:00:00Z","caller":"etcdserver/server.go:1","msg":"ready to serve client requests"}',
   );
-  expect([findings, commands, inspectable]).toEqual([[], [], undefined]);
+  expect([findings, commands, inspectable]).toMatchObject([[], [{ commands: ['etcd-wizard doctor'] }], undefined]);
 });
 
 it('names typed endpoints in the title, and has no run that fixes them', async () => {
@@ -82,8 +83,9 @@ it('names typed endpoints in the title, and has no run that fixes them', async (
   expect([report.fix, report.opens, report.inspection?.evidence.door]).toEqual([undefined, undefined, 'endpoints']);
   expect(outline(report).replaceAll(/--endpoints=.* --key=\S+/g, 'FLAGS')).toMatchInlineSnapshot(`
     "127.0.0.1:ETCD-pi1, 127.0.0.1:ETCD-pi2: quota-exceeded (proved)
-    (no title)
+    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (read-only)
       etcdctl FLAGS endpoint status -w json
+    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (makes changes)
       etcdctl FLAGS --command-timeout=60s defrag --cluster
       etcdctl FLAGS alarm disarm"
   `);
@@ -110,8 +112,9 @@ it('inspects the practice cluster while it runs, without commands for a profile'
   expect(report.opens).toEqual([]);
   expect(outline(report)).toMatchInlineSnapshot(`
     "try: quota-exceeded (proved)
-    (no title)
+    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (read-only)
       etcdctl endpoint status -w json
+    The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (makes changes)
       etcdctl --command-timeout=60s defrag --cluster
       etcdctl alarm disarm"
   `);

@@ -3,6 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
+import { rejected } from '../../doctor/reports/answer.ts';
 import { Home } from '../command.ts';
 
 const home = new Home();
@@ -34,8 +35,8 @@ beforeAll(async () => {
 });
 
 describe('doctor --explain with a conclusive log line', () => {
-  it('prints cause, evidence, explanation and fix, and exits with 5', async () => {
-    const result = await home.run(['doctor', '--explain', PROBER('10.0.20.31', '10.0.31.1')]);
+  it('prints cause, evidence, explanation and fix with --verbose, and exits with 5', async () => {
+    const result = await home.run(['doctor', '--verbose', '--explain', PROBER('10.0.20.31', '10.0.31.1')]);
     expect(result.code, result.stderr).toBe(5);
     expect(result.stdout).toMatch(/^✗ A peer’s certificate does not name the address .*\(proved\)$/m);
     expect(result.stdout).toMatch(/^ {2}evidence {2}.*certificate is valid for 10\.0\.20\.31, not 10\.0\.31\.1/m);
@@ -75,19 +76,21 @@ describe('doctor --explain with an ambiguous log line', () => {
   it('lists the possible causes and the command that finds the right one', async () => {
     const { stdout, code } = await home.run(['doctor', '--explain', 'remote error: tls: bad certificate']);
     expect(code).toBe(5);
-    expect(stdout).toContain('(possible)');
-    expect(stdout).not.toMatch(/\((?:proved|likely)\)/);
-    expect(stdout).toMatch(/^ {2}could be {2}1\. /m);
-    expect(stdout).toMatch(/^ {2}find out /m);
-    expect(stdout).toMatch(/^ {4}etcd-wizard doctor$/m);
+    expect(stdout).toMatch(/^\? Several causes are possible.*\n {2}1\. /);
+    expect(stdout).toMatch(/^ {4}etcd-wizard doctor --client FILE$/m);
   });
 
-  it('suggests a diagnosis of the saved cluster that has the line’s address', async () => {
+  it('suggests the client’s test first, then the saved cluster that the line names', async () => {
     const profile = 'schemaVersion: 1\nname: homelab\nhosts:\n  - { name: pi1, address: 10.0.11.1 }\n';
     await mkdir(at('.config/etcd-wizard/profiles'), { recursive: true, mode: 0o700 });
     await writeFile(at('.config/etcd-wizard/profiles/homelab.yaml'), profile, { mode: 0o600 });
     const line = `{"level":"warn","caller":"clientv3/retry_interceptor.go:62","msg":"retrying of unary invoker failed","target":"etcd-endpoints://0xc00002a380/10.0.11.1:2379","attempt":0,"error":"rpc error: code = DeadlineExceeded desc = latest balancer error: connection error: desc = \\"transport: authentication handshake failed: remote error: tls: bad certificate\\""}`;
-    expect((await json(['--explain', line])).next).toEqual(['etcd-wizard doctor homelab']);
+    expect((await json(['--explain', line])).next).toEqual([
+      'etcd-wizard doctor --client FILE',
+      'etcd-wizard doctor homelab',
+    ]);
+    const refusal = rejected('10.7.0.30', 'remote error: tls: bad certificate', { 'server-name': '10.0.11.1' });
+    expect((await json(['--explain', refusal])).next[0]).toBe('etcd-wizard doctor homelab --watch');
   });
 });
 
@@ -96,7 +99,7 @@ describe('the plain-text menu', () => {
     const input = `1\n${PROBER('10.0.20.31', '10.0.31.1')}\nanother line\n\n<\n`;
     const { stdout, stderr, code } = await home.run(['--plain', 'doctor'], { input });
     expect(code, stderr).toBe(0);
-    expect(stdout).toMatch(/^✗ A peer’s certificate does not name .*\(proved\)$/m);
+    expect(stdout).toMatch(/^✗ A peer’s certificate does not name /m);
     expect(stderr.match(/Diagnose endpoints/g)?.length).toBeGreaterThan(1);
   });
 
@@ -111,7 +114,7 @@ describe('the plain-text menu', () => {
     expect(code).toBe(0);
     // The line that etcd prints, and what it says in words.
     expect(stderr).toContain('remote error: tls: bad certificate - A client of');
-    expect(stdout).toMatch(/could be {2}1\. /);
+    expect(stdout).toMatch(/^ {2}1\. /m);
   });
 });
 

@@ -21,12 +21,11 @@ it('the doctor menu diagnoses a saved cluster, names unreachable hosts, and show
   expect(stderr).toMatch(/homelab - saved cluster: dials it, reads files and logs/);
   expect(stderr).toContain('Next step');
   expect(stdout).toMatch(/no SSH connection/);
-  // The second time with every explanation.
-  expect(stdout.match(/Not checked/g)).toHaveLength(2);
+  expect(stdout.match(/^ {2}why /gm)).toHaveLength(1);
 });
 
 it('the doctor menu explains a pasted line, and returns', async () => {
   const { code, stdout, stderr } = await doctor('paste an error', 'remote error: tls: bad certificate', '', 'q');
   expect(code, stderr).toBe(0);
-  expect(stdout).toMatch(/could be +1\./);
+  expect(stdout).toMatch(/^ {2}1\. /m);
 });

@@ -34,7 +34,7 @@ describe('for a profile', () => {
     const { code, stdout } = await run('doctor lab');
     expect([code, stdout.split('\n')[0]]).toEqual([
       0,
-      '● No fault found: 18 connections succeeded, and certificates and names match.',
+      '✓ No fault found: 18 connections succeeded, and certificates and names match.',
     ]);
     expect(Object.keys((await state.lastHealthy.read())?.members ?? {})).toEqual(['pi1', 'pi2', 'pi3']);
     await forgetHealthy();
@@ -60,7 +60,7 @@ describe('for a profile', () => {
   it('says that it has no client certificate, and in a terminal which logins worked, within its width', async () => {
     cluster.clear('.local/state/etcd-wizard/lab/clients');
     cluster.hosts.pi3.refusesLogins = true;
-    const { stdout, stderr } = await run('doctor lab --plain', { isTyped: true });
+    const { stdout, stderr } = await run('doctor lab --plain --verbose', { isTyped: true });
     cluster.hosts.pi3.refusesLogins = false;
     const logins = cluster.nameWords(stderr).match(/^. pi\d {2}SSH.*/gm);
     expect(logins?.sort()).toEqual(['✓ pi1  SSH', '✓ pi2  SSH', expect.stringMatching(/^✗ pi3 {2}SSH: \S/)]);
@@ -72,11 +72,11 @@ describe('for a profile', () => {
 
   it('starts a member with --fix, and compares', async () => {
     await stop();
+    expect((await run('doctor lab')).stdout).toContain('let the wizard do it: etcd-wizard doctor lab --fix\n');
     const { code, stdout } = await run('doctor lab --fix --yes');
     expect([code, cluster.etcd.isRunning('pi2')]).toEqual([0, true]);
-    expect(stdout).toContain('etcd-wizard member replace lab pi2');
     expect(stdout).toContain(
-      '\n\nBefore, and now:\n  ✓ fixed    pi2: A member is not running, so no program listens on its port\n\n● No fault',
+      '\n\nBefore, and now:\n  ✓ fixed    pi2: A member is not running, so no program listens on its port\n\n✓ No fault',
     );
   });
 
@@ -87,7 +87,10 @@ describe('for a profile', () => {
     await stop();
     const { fix, commands, matrices, summary, details } = await diagnose();
     expect([fix, matrices.length]).toEqual([{ profile: 'lab' }, 2]);
-    expect(commands[0]?.commands).toContain('etcd-wizard member replace lab pi2');
+    expect(commands.map((group) => [group.title?.replace(/.* \(/, '('), group.commands[0]])).toEqual([
+      ['(read-only)', expect.stringContaining('ss -ltnp')],
+      ['(makes changes)', 'etcd-wizard member replace lab pi2'],
+    ]);
     for (const sections of [summary, details]) expect(JSON.stringify(sections)).toContain('A member is not running');
   });
 });

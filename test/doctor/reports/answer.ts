@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
+import { suggestNextSteps } from '../../../src/doctor/next-step.ts';
 import { buildReportSections } from '../../../src/doctor/render.ts';
 import type { ReportSection } from '../../../src/doctor/report-sections.ts';
 import { suggestCommands } from '../../../src/doctor/suggest-commands.ts';
@@ -24,7 +25,7 @@ export interface Answer {
   /** Lines that no rule knows, and what to gather for them. */
   unknown: readonly string[];
   gather: readonly string[];
-  /** The short report, as `doctor --explain` prints it. */
+  /** The full report, as `doctor --explain --verbose` prints it. */
   screen: string;
   digest: string;
 }
@@ -43,8 +44,8 @@ const buildReport = ({ evidence, diagnosis }: Explained, environment: NodeJS.Pro
     evidence,
     diagnosis,
     catalogue: CATALOGUE,
-    full: false,
-    next: suggestCommands(evidence, []),
+    full: true,
+    next: suggestNextSteps({ evidence, diagnosis }, []),
     environment,
   });
 const print = (sections: ReportSection[]): string => formatDiagnosis(sections, []).join('\n');

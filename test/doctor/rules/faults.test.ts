@@ -31,7 +31,7 @@ const explain = (evidence: Evidence): Diagnosis =>
   addPeerTlsCommands(fillCommands(diagnose(evidence, CATALOGUE), evidence), evidence);
 /** The report as it is printed, but for the explanations of the causes. */
 const toRows = (diagnosis: Diagnosis, evidence: Evidence): string[] =>
-  writeBriefly(buildReportSections({ evidence, diagnosis, catalogue: CATALOGUE, full: false, environment: {} })).map(
+  writeBriefly(buildReportSections({ evidence, diagnosis, catalogue: CATALOGUE, full: true, environment: {} })).map(
     (row) => row.replace(RANDOM, '…'),
   );
 

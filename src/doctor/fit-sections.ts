@@ -1,0 +1,61 @@
+/** Fits an answer into a few lines by choosing among whole forms of its parts. Nothing is ever cut. */
+import { displayWidth, wrap } from '../terminal/width.ts';
+import type { ReportSection } from './report-sections.ts';
+
+const MAX_LINES = 8;
+const MAX_WORDS = 70;
+/** What is left of 80 columns beside the margins. */
+const TEXT_CELLS = 75;
+/** Front ends add how to get the full report: ": --verbose". */
+const MORE_CELLS = 11;
+
+/** Sections by the name of their part, in the order of the report. */
+export type Parts<Name extends string> = Record<Name, ReportSection[]>;
+
+function toText(section: ReportSection): string {
+  if (section.kind === 'blank') return '';
+  if (section.kind === 'head') return section.word === undefined ? section.text : `${section.text}  (${section.word})`;
+  if (section.kind === 'more') return `${section.text} ${'.'.repeat(MORE_CELLS - 1)}`;
+  return section.text;
+}
+
+/** A command counts as one line, however long it is. */
+function countLines(section: ReportSection): number {
+  const isWrapped = section.kind === 'head' || section.kind === 'text' || section.kind === 'more';
+  const hang = section.kind === 'text' && section.item !== undefined ? displayWidth(section.item) + 1 : 0;
+  const rows = toText(section).split('\n');
+  return isWrapped ? rows.flatMap((row) => wrap(row, TEXT_CELLS - hang)).length : rows.length;
+}
+
+const countWords = (section: ReportSection): number => toText(section).match(/\S+/g)?.length ?? 0;
+
+const add = (sections: readonly ReportSection[], count: (section: ReportSection) => number): number =>
+  sections.reduce((sum, section) => sum + count(section), 0);
+
+export const countSectionLines = (sections: readonly ReportSection[]): number => add(sections, countLines);
+
+/**
+ * @param least what is shown in any case
+ * @param wishes fuller forms of some parts, the most important first; each is granted if the answer still fits
+ */
+export function fitSections<Name extends string>(
+  least: Parts<Name>,
+  wishes: readonly (Partial<Parts<Name>> | false | undefined)[],
+): ReportSection[] {
+  const join = (parts: Parts<Name>): ReportSection[] => Object.values<ReportSection[]>(parts).flat();
+  let chosen = least;
+  for (const wish of wishes) {
+    const wished = { ...chosen, ...wish };
+    if (add(join(wished), countLines) <= MAX_LINES && add(join(wished), countWords) <= MAX_WORDS) chosen = wished;
+  }
+  return join(chosen);
+}
+
+/** Quotations and parentheses are skipped as a whole; "e.g." and its translations end no sentence. */
+const SENTENCE_END = /"[^"]*"|«[^«»]*»|“[^“”]*”|\([^()]*\)|(?<!(?:^|[ .])(?:\p{Ll}|ex|см|напр))([.?!](?= )|[。？！])/gu;
+
+/** The first sentence, the first two, and so on up to the whole text. */
+export function listBeginnings(words: string): string[] {
+  const ends = [...words.matchAll(SENTENCE_END)].flatMap((match) => (match[1] === undefined ? [] : match.index + 1));
+  return [...ends.filter((end) => end < words.length).map((end) => words.slice(0, end)), words];
+}
