@@ -16,6 +16,10 @@ export const addDoctorCommand = (program: CliCommand): CliCommand =>
     )
     .credentialOptions()
     .repeatableOption('--ssh <user@host>', 'also read files, settings and logs on this host; changes nothing')
+    .option(
+      '--client <file>',
+      'test a client with its own configuration file, or with - its command line on standard input; with --ssh, on that host',
+    )
     .option('--explain <line>', 'explain a line of a log, or with - a whole log on standard input; contacts nothing')
     .option('--explain-file <file>', 'the same for a log in a file')
     .option('--watch', 'follow the members’ logs while you run your client: says who was rejected and why')
@@ -26,6 +30,7 @@ export const addDoctorCommand = (program: CliCommand): CliCommand =>
       'etcd-wizard doctor homelab',
       'etcd-wizard doctor homelab --fix',
       'etcd-wizard doctor homelab --watch',
+      'etcd-wizard doctor --client /etc/patroni/config.yml --ssh pi@db1',
       'etcd-wizard doctor --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert root.pem --key root-key.pem --ssh pi@10.0.11.1',
       "etcd-wizard doctor --explain 'remote error: tls: bad certificate'",
       'etcd-wizard doctor homelab --bundle homelab.tgz',

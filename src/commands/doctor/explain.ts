@@ -50,7 +50,7 @@ async function isFile(text: string): Promise<boolean> {
   );
 }
 
-async function* readInput(stream: Readable, signal: AbortSignal, path?: string): AsyncIterable<Buffer> {
+export async function* readInput(stream: Readable, signal: AbortSignal, path?: string): AsyncIterable<Buffer> {
   try {
     yield* addAbortSignal(signal, stream) as AsyncIterable<Buffer>;
   } catch (cause) {

@@ -12,6 +12,8 @@ export interface DoctorOptions extends AccessOptions, EndpointOptions {
   /** A log line, or "-" for standard input. */
   explain?: string;
   explainFile?: string;
+  /** A client's configuration file, or "-" for standard input. */
+  client?: string;
   /** Seconds. Checks that take longer are reported as gaps. */
   timeout: number;
   /** Fixes the findings after the plan is confirmed, and inspects again. */

@@ -15,10 +15,12 @@ const ENDPOINTS_EXAMPLE =
 
 /** @returns 0 nothing found, 5 findings */
 export async function runDoctor(io: CommandIo, profile: string | undefined, options: DoctorOptions): Promise<number> {
-  assertOptionsFit(profile, options);
+  if (options.client === undefined) assertOptionsFit(profile, options);
+  else assertClientOptionsFit(options);
   const { endpoints, cacert, cert, key, ssh, explain, explainFile, bundle } = options;
   if (options.watch) return watch(io, profile, options);
   if (bundle !== undefined) await (await import('./bundle.ts')).assertPathFree(bundle);
+  if (options.client !== undefined) return diagnoseClient(io, profile, options.client, options);
   if (explain !== undefined || explainFile !== undefined) return explainLog(io, options);
   if (profile !== undefined) return diagnoseProfile(io, profile, options);
   const named = [endpoints, cacert, cert, key, io.environment.ETCDCTL_ENDPOINTS].some((each) => each !== undefined);
@@ -82,6 +84,31 @@ function assertOptionsFit(profile: string | undefined, options: DoctorOptions): 
       t`A profile already contains its endpoints.`,
       `etcd-wizard doctor ${quote(profile)}`,
     );
+}
+
+/** @throws WizardError `usage` */
+function assertClientOptionsFit(options: DoctorOptions): void {
+  const { endpoints, cacert, cert, key, explain, explainFile, watch, fix, ssh } = options;
+  const others = { endpoints, cacert, cert, key, explain, 'explain-file': explainFile, watch, fix };
+  const [flag] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
+  if (flag === undefined && ssh.length <= 1) return;
+  throw new WizardError(
+    'usage',
+    flag === undefined ? t`--client takes only one --ssh host.` : t`Either --client or --${flag}, not both.`,
+    {
+      why: t`A client is tested on its own host, with exactly the values in its configuration.`,
+      next: ['etcd-wizard doctor --client /etc/patroni/config.yml --ssh pi@db1'],
+    },
+  );
+}
+
+async function diagnoseClient(io: CommandIo, profile: string | undefined, file: string, options: DoctorOptions) {
+  const { inspectClient, readPipedConfig } = await import('./client.ts');
+  const { createInspectOptions } = await import('./inspect-options.ts');
+  const source = file === '-' ? { text: await readPipedConfig(io) } : { file };
+  const target = { ...source, ssh: options.ssh[0], profile };
+  const { evidence, diagnosis, next } = await inspectClient(io, target, await createInspectOptions(io, options));
+  return (await import('./report.ts')).printReport(io, { evidence, diagnosis, next, bundle: options.bundle });
 }
 
 /** Prints what log lines mean, and the command that would confirm the cause. */

@@ -14,6 +14,8 @@ export interface ClientLimits {
   needsRoot?: true;
   /** Has no system CAs to fall back on. */
   needsCa?: true;
+  /** Completes its own certificate's chain from the CA file, as OpenSSL does by default. */
+  completesChain?: true;
   /** Reads keys only as PKCS#8. */
   needsPkcs8?: true;
   /** Takes the key from the certificate file if no key file is set. */

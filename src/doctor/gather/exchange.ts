@@ -63,6 +63,18 @@ export async function queryEtcd(
   }
 }
 
+/** Sends one request over an open connection, and closes it. @throws as {@link sendRequest}, and the connection's error */
+export async function requestOnce(socket: Duplex, target: RequestOptions, timeoutMs: number, content?: string) {
+  if (socket.destroyed) throw { code: 'ECONNRESET' };
+  const agent = createAgent(socket);
+  try {
+    return await sendRequest({ ...target, agent }, timeoutMs, content);
+  } finally {
+    agent.destroy();
+    socket.destroy();
+  }
+}
+
 /** Uses the open connection for every request; does not reconnect after the server closes. */
 function createAgent(socket: Duplex): Agent {
   // Node wants a socket's methods; a channel of an SSH connection is a plain stream without them.
@@ -122,7 +134,7 @@ async function sendRequest(target: RequestOptions, timeoutMs: number, content = 
 }
 
 /** Parses a JSON object; `{}` for anything else. */
-function parseFields(body: string): Record<string, unknown> {
+export function parseFields(body: string): Record<string, unknown> {
   try {
     const value: unknown = JSON.parse(body);
     return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};

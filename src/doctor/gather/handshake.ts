@@ -115,7 +115,7 @@ async function tryOnce(
 }
 
 /** TLS 1.3 servers verify the client after our handshake ends: writing before their verdict may lose the alert. */
-function waitForVerdict(socket: TLSSocket): Promise<void> {
+export function waitForVerdict(socket: TLSSocket): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, TICKET_TIMEOUT_MS);
     const done = () => {

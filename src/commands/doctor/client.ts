@@ -1,0 +1,181 @@
+/** `doctor --client`: reads a client's own settings, and tests its connection to etcd with them. */
+import { homedir } from 'node:os';
+import { resolve } from 'node:path';
+import { cleanLine } from '../../base/clean.ts';
+import { decodeText } from '../../base/decode-text.ts';
+import { asWizardError, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
+import { CATALOGUE } from '../../doctor/catalogue.ts';
+import { THIS_COMPUTER } from '../../doctor/checks.ts';
+import { diagnoseClient } from '../../doctor/client/diagnose-client.ts';
+import type { ClientTest, SavedTarget } from '../../doctor/client/evidence.ts';
+import { readClientText } from '../../doctor/client/read/index.ts';
+import type { ClientConfig } from '../../doctor/client/types.ts';
+import { EMPTY_EVIDENCE } from '../../doctor/diagnose-symptom.ts';
+import type { ClientHost } from '../../doctor/gather/client-check/host.ts';
+import { testClient } from '../../doctor/gather/client-check/index.ts';
+import { createLocalHost } from '../../doctor/gather/client-check/local-host.ts';
+import { HostScripts, openRemoteHost } from '../../doctor/gather/client-check/remote-host.ts';
+import { listMembers } from '../../etcd/members.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { ConnectHost } from '../../hosts/connect.ts';
+import { createLocalTransport } from '../../hosts/local.ts';
+import { MAX_CONFIG_BYTES } from '../../hosts/scripts/client.ts';
+import { buildConnectOptions, withTransports } from '../../operations/shared/connect-options.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import type { Inspection } from './diagnosis.ts';
+import { listSavedClusters, readInput } from './explain.ts';
+import { getUrlHost, type InspectOptions, parseSshHost } from './inspect.ts';
+
+export interface ClientTarget {
+  /** The client's configuration, on its host. */
+  file?: string | undefined;
+  /** In place of a file: a pasted configuration or command line. */
+  text?: string | undefined;
+  /** Where the client runs. Default: this computer. */
+  ssh?: string | ConnectHost | undefined;
+  /** Default: the saved cluster with the client's endpoints, if there is one. */
+  profile?: string | undefined;
+}
+
+export interface ClientInspection extends Inspection {
+  next: string[];
+  /** One for each etcd connection in the configuration. */
+  tests: ClientTest[];
+}
+
+/** Of all connections together. Far more than a cluster has members. */
+const MAX_ENDPOINTS = 64;
+
+/** @throws WizardError `bad-input` for a configuration that cannot be read or names no etcd; errors of SSH; `interrupted` */
+export async function inspectClient(
+  io: CommandIo,
+  target: ClientTarget,
+  options: InspectOptions,
+): Promise<ClientInspection> {
+  const { signal, interaction, access, emit } = options;
+  const { ssh, text } = target;
+  if (ssh === undefined) {
+    const host = createLocalHost(io.environment, new HostScripts(createLocalTransport(THIS_COMPUTER), signal));
+    const file = target.file === undefined ? undefined : resolve(target.file.replace(/^~(?=\/)/, homedir()));
+    return inspectOn(io, host, { ...target, file, text: text ?? (await readLocalConfig(file ?? '')) }, options);
+  }
+  const remote = typeof ssh === 'string' ? toConnectHost(ssh) : ssh;
+  emit({ host: remote.name, check: 'SSH', state: 'running' });
+  return withTransports([remote], buildConnectOptions(io, interaction, signal, access), async (opened) => {
+    const transport = opened.get(remote.name);
+    if (transport === undefined || transport instanceof WizardError) throw transport;
+    emit({ host: remote.name, check: 'SSH', state: 'done' });
+    const read = await openRemoteHost(transport, signal, text === undefined ? target.file : undefined);
+    if (text === undefined && read.text === undefined) throw refuseFile(`${remote.name}:${read.path}`, read.refusal);
+    return inspectOn(io, read.host, { ...target, file: read.path, text: text ?? read.text }, options);
+  });
+}
+
+function toConnectHost(login: string): ConnectHost {
+  const hop = parseSshHost(login);
+  return { name: hop.host, address: hop.host, ssh: { ...hop } };
+}
+
+async function inspectOn(
+  io: CommandIo,
+  host: ClientHost,
+  { file, text = '', profile }: ClientTarget,
+  options: InspectOptions,
+): Promise<ClientInspection> {
+  // The variables of this computer say nothing about another host.
+  const environment = host.name === undefined ? io.environment : {};
+  const { configs, problem } = readClientText(text, { fileName: file, environment });
+  const place = cleanLine(file ?? t`the given text`);
+  if (problem !== undefined)
+    throw new WizardError('bad-input', t`Line ${problem.line} of ${place} cannot be used.`, { why: problem.message });
+  if (configs.flatMap(({ endpoints }) => endpoints).length > MAX_ENDPOINTS)
+    throw new WizardError('bad-input', t`There are more than ${MAX_ENDPOINTS} etcd endpoints in ${place}.`, {
+      why: t`Check a copy that has only the failing connection.`,
+    });
+  const cluster = await findSavedCluster(io, configs, profile);
+  const check = { host: host.name ?? THIS_COMPUTER, check: t`client’s files and connections` };
+  const limit = AbortSignal.timeout(options.timeout * 1000);
+  const signal = AbortSignal.any([options.signal, limit]);
+  if (configs.length > 0) options.emit({ ...check, state: 'running' });
+  const [first, ...others] = await Promise.all(
+    configs.map((config) => testClient({ host, config, file, cluster, signal })),
+  ).catch((thrown: unknown) => {
+    if (options.signal.aborted) throw new WizardError('interrupted', 'Interrupted.', { cause: thrown });
+    if (!limit.aborted) throw asWizardError(thrown);
+    throw new WizardError('timeout', t`The client check did not finish within ${options.timeout} s.`, {
+      cause: thrown,
+    });
+  });
+  if (first === undefined)
+    throw new WizardError('bad-input', t`No etcd endpoint was found in ${place}.`, {
+      why: t`--client takes the client’s own configuration file or command line, not its log.`,
+      next: [
+        'etcd-wizard doctor --explain-file client.log',
+        'etcd-wizard doctor --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert client.pem --key client-key.pem',
+      ],
+    });
+  options.emit({ ...check, state: 'done' });
+  const diagnosis = diagnoseClient([first, ...others], CATALOGUE.causes);
+  const next = diagnosis.findings.length === 0 && cluster ? [`etcd-wizard doctor ${quote(cluster.name)} --watch`] : [];
+  return {
+    evidence: { ...EMPTY_EVIDENCE, door: 'endpoints', at: Date.now() },
+    diagnosis,
+    next,
+    tests: [first, ...others],
+  };
+}
+
+async function findSavedCluster(
+  io: CommandIo,
+  configs: readonly ClientConfig[],
+  given: string | undefined,
+): Promise<SavedTarget | undefined> {
+  const hosts = configs.flatMap(({ endpoints }) => endpoints.map(({ url }) => getUrlHost(url)));
+  const name =
+    given ??
+    (await listSavedClusters(io)).find(({ addresses }) => addresses.some((each) => hosts.includes(each.toLowerCase())))
+      ?.name;
+  if (name === undefined) return undefined;
+  const { profile } = await (await import('../../profile/store.ts')).openProfile(io, name);
+  const { ca } = await new ClusterState(io.paths.state, profile.name).read();
+  return { name, members: listMembers(profile), caPem: ca.client?.certificatePem };
+}
+
+const REFUSALS: Readonly<Record<string, string>> = {
+  missing: t`There is no such file.`,
+  folder: t`It is a folder.`,
+  special: t`It is not a regular file. To read from a pipe, use --client -.`,
+  forbidden: t`This user may not read it.`,
+  huge: t`It is larger than 1 MB, too large for a configuration file.`,
+  binary: t`It is not a text file.`,
+};
+
+const refuseFile = (path: string, reason = '', cause?: unknown): WizardError =>
+  new WizardError('bad-input', t`${cleanLine(path)} cannot be read.`, {
+    why: REFUSALS[reason] ?? (cause instanceof Error ? cause.message : undefined),
+    cause,
+  });
+
+async function readLocalConfig(path: string): Promise<string> {
+  try {
+    return decodeText((await readRegularFile(path, MAX_CONFIG_BYTES)).bytes);
+  } catch (thrown) {
+    throw refuseFile(path, thrown instanceof UnreadableFileError ? thrown.hindrance : '', thrown);
+  }
+}
+
+/** @throws WizardError `bad-input` for more than a configuration file can hold, `interrupted` */
+export async function readPipedConfig(io: CommandIo): Promise<string> {
+  if (io.stdin.isTTY) io.err(t`Paste the client’s command line or configuration, then press Enter and Ctrl-D.`);
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of readInput(io.stdin, io.signal)) {
+    chunks.push(Buffer.from(chunk));
+    size += chunk.length;
+    if (size > MAX_CONFIG_BYTES) throw refuseFile(t`Standard input`, 'huge');
+  }
+  return decodeText(Buffer.concat(chunks));
+}

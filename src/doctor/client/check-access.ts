@@ -1,0 +1,242 @@
+/** The checks of what etcd makes of the client: its certificate, one real request, and the limits of its program. */
+import { isIP } from 'node:net';
+import { formatSome } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { verifyLikeGo } from '../../pki/verify.ts';
+import { describeDates, findServerDateFault, isVerified, provideName } from './check-server.ts';
+import type { ClientFileEvidence, ClientTest, Probe } from './evidence.ts';
+import {
+  type Check,
+  convertFile,
+  type Failure,
+  fixServer,
+  formatAddress,
+  hasUsage,
+  isSecure,
+  isUnread,
+  shortenName,
+} from './failure.ts';
+import { getServerIssuer, isAcceptable, listCaFiles, provideCertificate } from './right-files.ts';
+
+/** False once etcd has answered. Without a request the certificate itself has to tell. */
+const mayBeRefused = ({ port, answer }: Probe): boolean =>
+  port.asksCertificate !== false && port.plain === 'tls' && (answer === undefined || answer.kind === 'closed');
+
+export const checkDates: Check = (test, probe) => {
+  if (!isSecure(probe)) return 'skipped';
+  const [own] = test.files.certificate?.certificates ?? [];
+  const failure = findServerDateFault(test, probe);
+  if (failure !== undefined || own === undefined || !mayBeRefused(probe)) return failure;
+  const { program, certificate: setting } = test.config;
+  const found = describeDates(own, test.now, t`${program.name}’s certificate`, provideCertificate(test, probe));
+  return found && { ...found, setting };
+};
+
+export const checkAccepted: Check = (test, probe) => {
+  if (!isSecure(probe) || isUnread(test.config, 'certificate', 'key')) return 'skipped';
+  if (!mayBeRefused(probe)) return undefined;
+  const { program, ignored } = test.config;
+  const { certificate } = test.files;
+  const fix = provideCertificate(test, probe);
+  if (certificate !== undefined) {
+    const failure = explainRefusal(test, probe, certificate);
+    if (failure !== undefined) return { setting: test.config.certificate, fix, ...failure };
+    return 'skipped';
+  }
+  const misplaced = ignored.filter(({ role }) => role === 'certificate' || role === 'key');
+  return {
+    id: 'client-without-certificate',
+    title: t`${program.name} has no client certificate, but etcd requires one`,
+    fact:
+      misplaced.length > 0
+        ? t`${program.name} ignores this setting as it is written.`
+        : t`${formatAddress(probe)} refused a connection without one.`,
+    setting: misplaced[0]?.setting,
+    fix:
+      misplaced.length > 0 ? { words: t`Correct the setting.`, edits: misplaced.flatMap(({ edits }) => edits) } : fix,
+  };
+};
+
+/** TLS alert "certificate expired" (RFC 8446, 6.2). */
+const EXPIRED = 45;
+
+/** etcd 3.4 sends the same alert for every reason, so the certificate decides first. */
+function explainRefusal(
+  test: ClientTest,
+  probe: Probe,
+  file: ClientFileEvidence,
+): (Omit<Failure, 'fix'> & Partial<Failure>) | undefined {
+  const { name } = test.config.program;
+  const { answer, port } = probe;
+  const [leaf] = file.certificates;
+  if (leaf === undefined) return undefined;
+  if (!hasUsage(leaf, 'clientAuth'))
+    return {
+      id: 'client-without-client-auth',
+      title: t`${name}’s certificate is not valid for clients`,
+      fact: t`Its extended key usage has ${leaf.extendedKeyUsage?.join(', ')}, but not clientAuth.`,
+    };
+  const issuer = shortenName(leaf.issuer);
+  if (!isAcceptable(file, probe)) {
+    const link = listCaFiles(test).find(
+      (each) => each.certificates.some(({ subject }) => subject === leaf.issuer) && isAcceptable(each, probe),
+    );
+    const isInChain = port.chain.slice(1).some(({ subject, selfSigned }) => subject === leaf.issuer && !selfSigned);
+    if (link !== undefined || isInChain)
+      return {
+        id: 'intermediate-missing',
+        title: t`${name} does not send its intermediate CA`,
+        fact: t`Its certificate was signed by "${issuer}", which etcd does not have.`,
+        fix: { words: t`Append the certificate of "${issuer}" to ${file.path}.` },
+      };
+    const accepted = formatSome(port.acceptableCas?.map((each) => `"${shortenName(each)}"`) ?? [], 2);
+    return {
+      id: 'wrong-ca',
+      title: t`etcd does not trust the CA of ${name}’s certificate`,
+      fact: t`It was signed by "${issuer}", but etcd accepts only ${accepted}.`,
+    };
+  }
+  if (answer?.kind !== 'closed') return undefined;
+  const roots = test.files.ca?.text;
+  const own = roots ? verifyLikeGo({ leaf: file.text ?? '', roots, purpose: 'client', now: test.now }) : undefined;
+  if (own?.ok === false && own.problems.some(({ code }) => code === 'bad-signature'))
+    return {
+      id: 'ca-same-name-other-key',
+      title: t`${name}’s certificate is from another CA with the same name`,
+      fact: t`It names "${issuer}" as its issuer, but a different key signed it.`,
+    };
+  if (answer.alert === EXPIRED)
+    return {
+      id: 'clock-wrong',
+      certainty: 'likely',
+      title: t`The clock of etcd’s host is wrong`,
+      fact: t`etcd refuses the certificate for its dates, which are valid by this host’s clock.`,
+      isOnServer: true,
+      fix: fixServer(test, t`Synchronize the clock with NTP.`),
+    };
+  return {
+    id: 'certificate-revoked',
+    certainty: 'possible',
+    title: t`etcd refuses ${name}’s certificate`,
+    fact: t`Its CA, dates and usage are fine. It may be revoked, or its name may not be allowed.`,
+    isOnServer: true,
+    fix: fixServer(test, t`Look for "rejected connection" in this member’s log: it has the reason.`),
+  };
+}
+
+const REFUSES_COMMON_NAME = /CommonName of client/;
+/** etcd got the request and asks who sends it. Which keys a user may read is not part of this check. */
+const WANTS_LOGIN = /user name is empty/;
+const IS_DENIED = /permission denied|invalid auth token|authentication/;
+
+export const checkRequest: Check = (test, probe) => {
+  const { program, api, path = '', hasLogin } = test.config;
+  const { answer, port } = probe;
+  if (answer === undefined) return 'skipped';
+  const { status, text } = 'status' in answer ? answer : { status: 0, text: '' };
+  if (answer.kind === 'ok' || REFUSES_COMMON_NAME.test(text) || IS_DENIED.test(text)) return undefined;
+  const address = formatAddress(probe);
+  const ofServer = (id: string, title: string, fact: string, words: string): Failure => ({
+    ...{ id, title, fact, certainty: 'likely', isOnServer: true },
+    fix: fixServer(test, words),
+  });
+  if (WANTS_LOGIN.test(text))
+    return hasLogin
+      ? undefined
+      : {
+          id: 'auth-permission-denied',
+          certainty: 'likely',
+          title: t`etcd requires a login, but ${program.name} has none`,
+          fact: t`etcd answers: ${text}`,
+          fix: { words: t`Give ${program.name} the name and password of an etcd user.` },
+        };
+  const [leaf] = port.chain;
+  if (api === 'gateway' && status !== 404 && port.asksCertificate && leaf && !hasUsage(leaf, 'clientAuth'))
+    return {
+      ...ofServer(
+        'server-without-client-auth',
+        t`etcd’s JSON gateway fails, and ${program.name} depends on it`,
+        t`The gateway connects to etcd with the server certificate, which lacks the clientAuth usage.`,
+        t`Reissue this member’s server certificate with serverAuth and clientAuth.`,
+      ),
+      certainty: 'proved',
+    };
+  if (status === 404 && (api === 'gateway' || path.startsWith('/v2')))
+    return ofServer(
+      'etcdctl-api-version',
+      t`etcd does not serve the API that ${program.name} uses`,
+      t`${address} answers ${api === 'gateway' ? '/v3' : path} with 404.`,
+      api === 'gateway'
+        ? t`Start etcd with enable-grpc-gateway: true.`
+        : t`Switch ${program.name} to etcd’s v3 API: v2 is off by default, and gone since etcd 3.6.`,
+    );
+  if (api === 'grpc' && (answer.kind === 'other' || answer.kind === 'closed'))
+    return ofServer(
+      'proxy-without-http2',
+      t`${address} does not speak gRPC`,
+      t`${program.name} needs gRPC over HTTP/2. A proxy or a metrics port may be answering instead.`,
+      t`Connect to etcd’s client port directly, or make the proxy pass TCP through.`,
+    );
+  if (status === 404)
+    return {
+      id: 'request-wrong',
+      title: t`etcd has nothing at ${path}`,
+      fact: t`TLS works, but ${address} answers with 404.`,
+      setting: probe.endpoint.setting,
+      fix: { words: t`Correct the path: etcd serves /health, /metrics, /version and /v3.` },
+    };
+  return {
+    ...ofServer(
+      'majority-lost',
+      t`The connection works, but etcd cannot serve the request`,
+      text === '' ? t`${address} gave no answer in time.` : t`etcd answers: ${text}`,
+      t`Check the cluster’s health: it may have lost its quorum.`,
+    ),
+    certainty: 'possible',
+  };
+};
+
+export const checkLimits: Check = (test, probe) => {
+  const { config, files } = test;
+  const { name, limits } = config.program;
+  const { answer, endpoint, port } = probe;
+  if (!isSecure(probe)) return 'skipped';
+  const label = files.key?.blocks?.find((each) => /^(?:RSA|EC) PRIVATE KEY$/.test(each));
+  if (limits.needsPkcs8 && label !== undefined)
+    return {
+      id: 'key-not-parsable',
+      title: t`${name} cannot read this key format`,
+      fact: t`Java reads only PKCS#8 ("BEGIN PRIVATE KEY"), but this file has "BEGIN ${label}".`,
+      setting: config.key,
+      fix: { words: t`Convert the key.`, ...convertFile(test, 'key', '-pkcs8', ['pkcs8', '-topk8', '-nocrypt']) },
+    };
+  const [leaf] = isVerified(test, probe) ? port.chain : [];
+  const address = endpoint.name ?? '';
+  const isListed = [...(leaf?.dnsNames ?? []), leaf?.dnsNames.length === 0 && leaf.commonName].includes(address);
+  if (limits.ignoresIpSans && leaf !== undefined && isIP(address) !== 0 && !isListed)
+    return {
+      id: 'server-san-missing',
+      title: t`${name} cannot verify an IP address`,
+      fact: t`It compares ${address} only with the DNS names in etcd’s certificate.`,
+      setting: config.serverName ?? endpoint.setting,
+      fix:
+        provideName(test, probe) ?? fixServer(test, t`Add a DNS name to the server certificates, and connect by it.`),
+    };
+  if (limits.needsRoot && leaf !== undefined && files.ca?.certificates.every(({ selfSigned }) => !selfSigned))
+    return {
+      id: 'intermediate-missing',
+      title: t`${name} needs the root CA`,
+      fact: t`That file has only an intermediate CA, and ${name} trusts a chain only up to a root.`,
+      setting: config.ca,
+      fix: { words: t`Append the certificate of the root above "${getServerIssuer(probe)}" to ${files.ca.path}.` },
+    };
+  if (answer?.kind !== 'error' || !REFUSES_COMMON_NAME.test(answer.text)) return undefined;
+  const fix = provideCertificate(test, probe, { isAnonymous: true });
+  return {
+    id: 'auth-permission-denied',
+    title: t`etcd’s JSON gateway refuses ${name}’s certificate`,
+    fact: t`With authentication on, it accepts only certificates without a Common Name.`,
+    setting: config.certificate,
+    fix: config.hasLogin ? fix : { ...fix, words: `${fix.words} ${t`Also set an etcd user name and password.`}` },
+  };
+};

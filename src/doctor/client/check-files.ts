@@ -1,0 +1,177 @@
+/** The checks of a client's own files: readable, each in its role, and a key that belongs to the certificate. */
+import { t } from '../../base/language.ts';
+import { quoteAll } from '../../base/quote.ts';
+import { type ClientFileEvidence, type ClientFileRole, type ClientTest, FILE_ROLES, type Probe } from './evidence.ts';
+import { type Check, convertFile, type Failure, isSecure, type Remedy, ROLE_NAMES, shortenName } from './failure.ts';
+import { findKeyFile, provideCa, provideCertificate } from './right-files.ts';
+
+type FileCheck = (
+  test: ClientTest,
+  probe: Probe,
+  role: ClientFileRole,
+  file: ClientFileEvidence,
+) => Failure | undefined;
+
+/** A client that talks plain HTTP to a plain port never opens its files. */
+const usesFiles = (test: ClientTest, probe: Probe): boolean =>
+  Object.keys(test.files).length > 0 && (isSecure(probe) || probe.port.plain !== 'http');
+
+function checkEach(check: FileCheck, test: ClientTest, probe: Probe): ReturnType<Check> {
+  if (!usesFiles(test, probe)) return 'skipped';
+  for (const role of FILE_ROLES) {
+    const file = test.files[role];
+    const failure = file && check(test, probe, role, file);
+    if (failure) return { setting: test.config[role] ?? test.config.certificate, ...failure };
+  }
+  return undefined;
+}
+
+function replaceFile(test: ClientTest, probe: Probe, role: ClientFileRole): Remedy {
+  if (role === 'ca') return provideCa(test, probe);
+  const { certificate } = test.files;
+  const key = role === 'key' && certificate ? findKeyFile(test, certificate) : undefined;
+  return key === undefined
+    ? provideCertificate(test, probe)
+    : { words: t`Use the key that belongs to the certificate.`, change: { key: key.path } };
+}
+
+const findUnreadable: FileCheck = (test, probe, role, file) => {
+  const { name } = test.config.program;
+  if (!file.exists) {
+    const isElsewhere = test.host === undefined && Object.values(test.files).every(({ exists }) => !exists);
+    const isInContainer = test.config[role]?.isInContainer;
+    const words = isInContainer
+      ? t`Run this check inside the container, or on a copy of the settings with the host’s paths.`
+      : t`If ${name} runs on another host, add --ssh USER@HOST. Otherwise correct the path.`;
+    return {
+      id: 'file-missing',
+      certainty: isInContainer ? 'possible' : isElsewhere ? 'likely' : 'proved',
+      title: t`${name}’s ${ROLE_NAMES[role]} does not exist`,
+      fact: file.target ? t`${file.path} is a broken link to ${file.target}.` : t`There is no file ${file.path}.`,
+      fix: isInContainer || (isElsewhere && test.nearby.length === 0) ? { words } : replaceFile(test, probe, role),
+    };
+  }
+  if (file.denied !== undefined)
+    return {
+      id: 'file-unreadable',
+      title: t`${name} cannot read its ${ROLE_NAMES[role]}`,
+      fact: t`It runs as ${test.service?.user}, who has no access to ${file.denied}.`,
+      fix: { words: t`Give that user access.`, commands: grantAccess(test, file) },
+    };
+  if (file.unreadable === undefined) return undefined;
+  // Only a command runs as the user who runs this check.
+  const isOwn = test.config.program.reload === 'rerun';
+  return {
+    id: 'file-unreadable',
+    certainty: isOwn ? 'proved' : 'possible',
+    title: t`${name}’s ${ROLE_NAMES[role]} cannot be read`,
+    fact: `${file.path}: ${file.unreadable}`,
+    fix: { words: isOwn ? t`Run it as the file’s owner, or with sudo.` : t`Run this check as root.` },
+  };
+};
+
+/** Changes the group only where that takes access from no other service. */
+function grantAccess({ service, sudo }: ClientTest, { path, blockedAt }: ClientFileEvidence): string[] {
+  if (service?.user === undefined || blockedAt === undefined) return [];
+  const right = blockedAt.path === path ? 'r' : 'x';
+  const commands =
+    blockedAt.owner.endsWith(':root') && service.group !== undefined
+      ? [
+          ['chgrp', service.group],
+          ['chmod', `g+${right}`],
+        ]
+      : [['setfacl', '-m', `u:${service.user}:${right}`]];
+  return commands.map((each) => `${sudo}${quoteAll([...each, blockedAt.path])}`);
+}
+
+export const checkReadable: Check = (test, probe) => checkEach(findUnreadable, test, probe);
+
+function describeContent({ path, form, blocks = [], damage, certificates: [first], key }: ClientFileEvidence): string {
+  if (damage !== undefined) return `${path}: ${damage}.`;
+  if (first !== undefined) return t`${path} holds the certificate "${shortenName(first.subject)}".`;
+  if (key !== undefined) return t`${path} holds a private key.`;
+  if (blocks.length > 0) return t`${path} holds only a PEM block "${blocks[0]}".`;
+  return form === 'empty' ? t`${path} is empty.` : t`${path} is not a PEM file.`;
+}
+
+const findWrongContent: FileCheck = (test, probe, role, file) => {
+  const { config, files } = test;
+  const { name } = config.program;
+  const fail = (id: string, title: string, fix = replaceFile(test, probe, role), fact = describeContent(file)) => ({
+    id,
+    title,
+    fact,
+    fix,
+  });
+  if (role === 'key' ? file.key !== undefined : file.certificates.length > 0)
+    return role === 'key' ? findUnusableKey(test, probe, file) : undefined;
+  if (role === 'certificate' && file.key !== undefined && files.key?.certificates.length)
+    return fail('wrong-file-content', t`${name} has its certificate and key swapped`, {
+      words: t`Swap the two paths.`,
+      change: { certificate: files.key.path, key: file.path },
+    });
+  if (role === 'key' && config.key === undefined)
+    return fail('key-pair-incomplete', t`${name} has a certificate, but no key`);
+  if (file.form === 'pem' && file.damage === undefined)
+    return fail('wrong-file-content', t`${name}’s ${ROLE_NAMES[role]} is the wrong kind of file`);
+  const title = t`${name}’s ${ROLE_NAMES[role]} cannot be parsed`;
+  const id = role === 'ca' ? 'ca-file-empty' : 'certificate-not-pem';
+  if (file.form !== 'der') return fail(id, title);
+  const converted = convertFile(test, role, '', [role === 'key' ? 'pkey' : 'x509', '-inform', 'der']);
+  return fail(id, title, { words: t`Convert it to PEM.`, ...converted }, t`${file.path} is binary (DER), not PEM.`);
+};
+
+function findUnusableKey(test: ClientTest, probe: Probe, { key, path }: ClientFileEvidence): Failure | undefined {
+  const { program, hasPassphrase } = test.config;
+  if (key?.encrypted && !hasPassphrase)
+    return {
+      id: 'key-not-parsable',
+      title: t`${program.name}’s key is encrypted`,
+      fact: t`${path} needs a passphrase, and ${program.name} is given none.`,
+      fix: { words: t`Use a copy without the passphrase.`, ...convertFile(test, 'key', '-plain', ['pkey']) },
+    };
+  if (key?.encrypted || key?.unread || key?.publicKey !== undefined) return undefined;
+  return {
+    id: 'key-not-parsable',
+    title: t`${program.name}’s key is damaged`,
+    fact: t`The private key in ${path} cannot be parsed.`,
+    fix: replaceFile(test, probe, 'key'),
+  };
+}
+
+export const checkRoles: Check = (test, probe) => checkEach(findWrongContent, test, probe);
+
+export const checkKey: Check = (test, probe) => {
+  const { certificate, key } = test.files;
+  const { config } = test;
+  const { name } = config.program;
+  if (!usesFiles(test, probe) || (certificate ?? key) === undefined) return 'skipped';
+  if (certificate === undefined || key === undefined)
+    return {
+      id: 'key-pair-incomplete',
+      title: key ? t`${name} has a key, but no certificate` : t`${name} has a certificate, but no key`,
+      fact: t`A client certificate works only together with its key.`,
+      setting: config.certificate ?? config.key,
+      fix: replaceFile(test, probe, key ? 'certificate' : 'key'),
+    };
+  const publicKey = key.key?.publicKey;
+  if (publicKey === undefined) return 'skipped';
+  const position = certificate.certificates.findIndex((each) => each.publicKey === publicKey);
+  if (position === 0) return undefined;
+  const first = shortenName(certificate.certificates[0]?.subject ?? '');
+  if (position > 0)
+    return {
+      id: 'key-mismatch',
+      title: t`${name}’s certificate file is in the wrong order`,
+      fact: t`It begins with "${first}", but the key belongs to certificate ${position + 1}.`,
+      setting: config.certificate,
+      fix: { words: t`Move the client’s own certificate to the top of ${certificate.path}.` },
+    };
+  return {
+    id: 'key-mismatch',
+    title: t`${name}’s key does not match its certificate`,
+    fact: t`The certificate "${first}" was issued for another key.`,
+    setting: config.key ?? config.certificate,
+    fix: replaceFile(test, probe, 'key'),
+  };
+};

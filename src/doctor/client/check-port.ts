@@ -1,0 +1,93 @@
+/** The checks of the way to etcd: TCP, TLS or plain HTTP, client or peer port. */
+import { t } from '../../base/language.ts';
+import type { ClientTest, Probe } from './evidence.ts';
+import { type Check, capitalize, type Failure, fixServer, formatAddress, isSecure } from './failure.ts';
+import { provideCa } from './right-files.ts';
+
+export const checkTcp: Check = (test, probe) => {
+  const { stage, code = '', said } = probe.port;
+  if (stage !== 'dns' && stage !== 'tcp') return undefined;
+  const address = formatAddress(probe);
+  const failure = {
+    title: t`${test.config.program.name} cannot reach ${address}`,
+    fact: `${capitalize(said ?? '')}.`,
+    setting: probe.endpoint.setting,
+  };
+  if (stage === 'dns')
+    return { ...failure, id: 'name-unknown', fix: { words: t`Correct the name, or add it to DNS or /etc/hosts.` } };
+  const isRefused = /refused/i.test(code);
+  const words = isRefused
+    ? t`Check the port, that etcd is running, and that its --listen-client-urls has this address.`
+    : t`Check the address, that the host is up, and that firewalls allow this port.`;
+  const id = isRefused ? 'member-down' : 'peer-unreachable';
+  return { ...failure, id, certainty: 'likely', isOnServer: true, fix: fixServer(test, words) };
+};
+
+export const checkProtocol: Check = (test, probe) => {
+  const { config } = test;
+  const { name } = config.program;
+  const { plain, stage, said } = probe.port;
+  const address = formatAddress(probe);
+  const setting = config.scheme ?? probe.endpoint.setting;
+  if (plain === 'tls' && !isSecure(probe)) {
+    const ignored = config.ignored.find(({ role }) => role === 'scheme');
+    const edits = ignored?.edits ?? config.edit({ scheme: 'https' });
+    return {
+      id: 'http-to-tls-port',
+      title: t`${name} uses plain HTTP, but etcd expects TLS`,
+      fact: t`${address} answers only TLS.`,
+      setting: ignored?.setting ?? setting,
+      // Some libraries use TLS only if they have a CA file.
+      fix: edits.length > 0 ? { words: t`Switch to HTTPS.`, edits } : provideCa(test, probe),
+    };
+  }
+  if (plain === 'http' && isSecure(probe))
+    return {
+      id: 'tls-to-http-port',
+      title: t`${name} uses TLS, but this port has none`,
+      fact: t`${address} answers in plain HTTP.`,
+      setting,
+      fix: { words: t`Turn on TLS in etcd, or connect without encryption.`, change: { scheme: 'http' } },
+    };
+  if (plain === (isSecure(probe) ? 'tls' : 'http') && stage !== 'tls') return undefined;
+  return {
+    id: plain === 'other' ? 'listens-elsewhere' : 'silent-port',
+    certainty: 'likely',
+    title: t`${address} does not answer like etcd`,
+    fact: said ? `${said}.` : t`It closes the connection without an answer.`,
+    setting: probe.endpoint.setting,
+    isOnServer: true,
+    fix: fixServer(test, t`Check that this is etcd’s client port, and that the cluster has a quorum.`),
+  };
+};
+
+const parsePort = (url = ''): number => (URL.canParse(url) ? Number(new URL(url).port) : 0);
+const getHost = (url: string): string => (URL.canParse(url) ? new URL(url).hostname : '');
+
+/** The client port of the member with this peer port. The host may be an alias, so the port alone can decide. */
+function findClientPort({ cluster }: ClientTest, { peers, endpoint: { url } }: Probe): number | undefined {
+  const members = peers ?? cluster?.members.map((each) => ({ peerUrls: [each.peerUrl], clientUrls: [each.clientUrl] }));
+  const same = (members ?? []).filter(({ peerUrls }) => peerUrls.some((each) => parsePort(each) === parsePort(url)));
+  const member = same.find(({ peerUrls }) => peerUrls.some((each) => getHost(each) === getHost(url))) ?? same[0];
+  return parsePort(member?.clientUrls[0]) || undefined;
+}
+
+export const checkClientPort: Check = (test, probe): Failure | undefined => {
+  const { endpoint, peers, answer } = probe;
+  // A peer port also serves /version, which is all that some clients ask for. A proxy passes on any request.
+  const isProxy = test.config.api === 'http' && test.config.path === undefined;
+  if (answer?.kind === 'ok' && !(isProxy && peers)) return undefined;
+  const known = findClientPort(test, probe);
+  // A peer port with a CA of its own refuses clients, and so shows nothing but its number.
+  const isByNumber = answer?.kind !== 'error' && (known !== undefined || parsePort(endpoint.url) === 2380);
+  if (peers === undefined && !isByNumber) return undefined;
+  const address = formatAddress(probe);
+  return {
+    id: 'client-dials-peer-port',
+    certainty: peers === undefined && known === undefined ? 'likely' : 'proved',
+    title: t`${test.config.program.name} connects to the peer port`,
+    fact: t`${address} is for traffic between members, not for clients.`,
+    setting: endpoint.setting,
+    fix: { words: t`Use the client port.`, change: { endpoint: { of: endpoint, port: known ?? 2379 } } },
+  };
+};

@@ -1,0 +1,252 @@
+/** The checks that a client makes of etcd's certificate: chain, dates and name. */
+import { formatDuration, formatSome } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
+import { parseCertificates } from '../../pki/certificate.ts';
+import { getValidity } from '../../pki/expiry.ts';
+import { decodePemBlocks } from '../../pki/go-pem.ts';
+import { isCommonNameMatch, isValidForHost } from '../../pki/hostname.ts';
+import { toPem } from '../../pki/pem.ts';
+import type { VerifyCode } from '../../pki/problems.ts';
+import type { CertificateInfo } from '../../pki/types.ts';
+import type { ClientTest, Probe } from './evidence.ts';
+import {
+  type Check,
+  choosePath,
+  type Failure,
+  fixServer,
+  formatMoment,
+  isUnread,
+  type Remedy,
+  shortenName,
+} from './failure.ts';
+import { findCaFile, getServerIssuer, isTrusted, listCaFiles, listChainProblems, provideCa } from './right-files.ts';
+
+export const isVerified = ({ config }: ClientTest, { port }: Probe): boolean =>
+  config.verifies && port.chain.length > 0;
+
+/** PEM of the CAs that the client trusts. Of the system's hundreds, only those that the chain names are parsed. */
+function getRoots({ files, config, systemCas = '' }: ClientTest, { port }: Probe): string {
+  if (files.ca !== undefined || config.program.limits.needsCa) return files.ca?.text ?? '';
+  const issuers = parseCertificates(port.chainPem ?? '').map(({ rawIssuer }) => rawIssuer);
+  return decodePemBlocks(systemCas)
+    .filter(({ label, der }) => label === 'CERTIFICATE' && issuers.some((issuer) => der.includes(issuer)))
+    .map(({ der }) => toPem('CERTIFICATE', der))
+    .join('');
+}
+
+/** Faults of a chain that leads to a trusted CA. */
+const CHAIN_CAUSES: Partial<Record<VerifyCode, string>> = {
+  'weak-signature': 'weak-signature',
+  'issuer-not-ca': 'ca-not-a-ca',
+  'issuer-key-usage': 'ca-not-a-ca',
+  'path-length': 'ca-not-a-ca',
+  'name-constraint': 'ca-not-a-ca',
+  'incompatible-usage': 'peer-without-client-auth',
+};
+
+export const checkChain: Check = (test, probe) => {
+  if (!isVerified(test, probe) || isUnread(test.config, 'ca')) return 'skipped';
+  const { name } = test.config.program;
+  const roots = getRoots(test, probe);
+  const problems = roots === '' ? undefined : listChainProblems(test, probe, roots);
+  const unfit = problems?.find(({ code }) => code in CHAIN_CAUSES);
+  const isUnknown = problems?.some(({ code }) => code === 'unknown-authority') ?? true;
+  if (unfit !== undefined && !(isUnknown && unfit.code === 'incompatible-usage'))
+    return {
+      id: CHAIN_CAUSES[unfit.code] ?? unfit.code,
+      title: t`${name} refuses etcd’s certificate`,
+      fact: unfit.message,
+      isOnServer: true,
+      fix: fixServer(test, t`Issue a new server certificate for this member.`),
+    };
+  if (!isUnknown) return undefined;
+  if (test.files.ca === undefined) return describeMissingCa(test, probe);
+  const fix = provideCa(test, probe);
+  const issuer = getServerIssuer(probe);
+  const setting = test.config.ca;
+  if (problems?.some(({ code }) => code === 'bad-signature'))
+    return {
+      id: 'ca-same-name-other-key',
+      title: t`${name} trusts another CA with the same name`,
+      fact: t`That file holds "${issuer}", but with a different key than the one that signed etcd’s certificate.`,
+      setting,
+      fix,
+    };
+  if (probe.port.chain[0]?.selfSigned)
+    return {
+      id: 'self-signed-server',
+      title: t`etcd’s certificate is self-signed`,
+      fact: t`No CA signed it, so ${name} cannot verify it. etcd’s --auto-tls makes such certificates.`,
+      isOnServer: true,
+      fix: fixServer(test, t`Give this member a server certificate from your CA.`),
+    };
+  return findMissingIntermediate(test, probe) ?? { ...describeWrongCa(test, probe), setting, fix };
+};
+
+function describeMissingCa(test: ClientTest, probe: Probe): Failure {
+  const { program, ignored } = test.config;
+  const misplaced = ignored.find(({ role }) => role === 'ca');
+  const failure = { id: 'client-without-ca', title: t`${program.name} has no CA file for etcd` };
+  if (misplaced !== undefined)
+    return {
+      ...failure,
+      fact: t`${program.name} ignores this setting as it is written.`,
+      setting: misplaced.setting,
+      fix: { words: t`Correct the setting.`, edits: misplaced.edits },
+    };
+  return {
+    ...failure,
+    certainty: test.systemCas === undefined && !program.limits.needsCa ? 'likely' : 'proved',
+    fact: t`etcd’s certificate was signed by "${getServerIssuer(probe)}", which it does not trust by default.`,
+    fix: provideCa(test, probe),
+  };
+}
+
+function describeWrongCa(test: ClientTest, probe: Probe): Omit<Failure, 'fix'> {
+  const trusted = formatSome(test.files.ca?.certificates.map(({ subject }) => `"${shortenName(subject)}"`) ?? [], 2);
+  const isKnown = findCaFile(test, probe) !== undefined || probe.port.chain.at(-1)?.selfSigned;
+  return {
+    id: 'wrong-ca',
+    certainty: isKnown ? 'proved' : 'likely',
+    title: t`${test.config.program.name} trusts the wrong CA`,
+    fact: t`That file holds ${trusted}, but etcd’s certificate was signed by "${getServerIssuer(probe)}".`,
+  };
+}
+
+/** A missing intermediate and a wrong CA look the same in the handshake. The issuer's own certificate tells them apart. */
+function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | undefined {
+  const { ca, certificate } = test.files;
+  const issuer = getServerIssuer(probe);
+  const failure = {
+    id: 'intermediate-missing',
+    title: t`etcd does not send its intermediate CA`,
+    fact: t`Its certificate was signed by "${issuer}", which is neither sent nor in this file.`,
+    setting: test.config.ca,
+  };
+  const link = listCaFiles(test).find(({ text }) => isTrusted(test, probe, ca?.text, text));
+  if (ca !== undefined && link !== undefined) {
+    const bundle = choosePath(test, 'etcd-ca-chain.pem');
+    // Unlike cat, awk ends a last line that has no line break.
+    const join = `awk 1 ${quoteAll([ca.path, link.path])}`;
+    const command = test.sudo
+      ? `${test.sudo}sh -c ${quote(`${join} > ${quote(bundle)}`)}`
+      : `${join} > ${quote(bundle)}`;
+    return { ...failure, fix: { words: t`Trust the whole chain.`, commands: [command], change: { ca: bundle } } };
+  }
+  const isProved = [certificate?.text, test.cluster?.caPem].some((more) => isTrusted(test, probe, ca?.text, more));
+  if (!isProved && (findCaFile(test, probe) !== undefined || !suggestsIntermediate(ca?.certificates ?? [], probe)))
+    return undefined;
+  const fix = fixServer(test, t`Append the certificate of "${issuer}" to the member’s --cert-file.`);
+  return { ...failure, certainty: isProved ? 'proved' : 'likely', isOnServer: true, fix };
+}
+
+/** Without the issuer's certificate, the CAs that the port accepts from clients show whose root the client has. */
+function suggestsIntermediate(trusted: readonly CertificateInfo[], { port }: Probe): boolean {
+  const { acceptableCas = [], chain } = port;
+  const [leaf] = chain;
+  const roots = trusted.filter(({ isCa, pathLength }) => isCa && pathLength !== 0);
+  if (leaf === undefined || chain.length > 1 || roots.length === 0) return false;
+  const isNamedSo = /intermediate|issuing|\bsub/i.test(leaf.issuer);
+  const others = acceptableCas.filter((name) => name !== leaf.issuer);
+  if (others.length === 0) return isNamedSo;
+  // Clusters with separate CAs usually say so in their names.
+  const hasRoot = roots.some(({ subject }) => others.includes(subject) && !/client|peer/i.test(subject));
+  return hasRoot && (isNamedSo || !acceptableCas.includes(leaf.issuer));
+}
+
+/** @param owner completes "… has expired" */
+export function describeDates(info: CertificateInfo, now: number, owner: string, fix: Remedy): Failure | undefined {
+  const validity = getValidity(info, now);
+  if (validity === 'valid') return undefined;
+  const name = shortenName(info.subject);
+  return validity === 'expired'
+    ? {
+        id: info.isCa ? 'ca-expired' : 'certificate-expired',
+        title: t`${owner} has expired`,
+        fact: t`"${name}" was valid until ${formatMoment(info.notAfter)}.`,
+        fix,
+      }
+    : {
+        id: 'certificate-not-yet-valid',
+        title: t`${owner} is not valid yet`,
+        fact: t`"${name}" is valid from ${formatMoment(info.notBefore)}; it is now ${formatMoment(now)}.`,
+        fix,
+      };
+}
+
+/** The Date header has whole seconds, and the request takes time. */
+const CLOCK_TOLERANCE_MS = 60_000;
+
+export function findServerDateFault(test: ClientTest, probe: Probe): Failure | undefined {
+  const { now, config } = test;
+  const [leaf] = probe.port.chain;
+  if (leaf === undefined || !isVerified(test, probe)) return undefined;
+  const { skewMs = 0 } = probe;
+  const renew = fixServer(test, t`Renew this member’s server certificate.`);
+  const own = describeDates(leaf, now, t`etcd’s certificate`, renew);
+  if (own !== undefined && Math.abs(skewMs) > CLOCK_TOLERANCE_MS && getValidity(leaf, now + skewMs) === 'valid')
+    return {
+      id: 'clock-wrong',
+      certainty: 'likely',
+      title: t`The clock of ${config.program.name}’s host is wrong`,
+      fact: t`It differs from etcd’s by ${formatDuration(Math.abs(skewMs))}, so etcd’s certificate looks invalid.`,
+      fix: { words: t`Synchronize the clock with NTP.` },
+    };
+  if (own !== undefined) return { ...own, isOnServer: true };
+  const roots = getRoots(test, probe);
+  const problems = roots === '' ? [] : listChainProblems(test, probe, roots);
+  if (!problems.some(({ code }) => code === 'ca-expired' || code === 'ca-not-yet-valid')) return undefined;
+  const fix = fixServer(test, t`Renew the CA’s certificate, and give it to all members and clients.`);
+  const issuers = new Set(probe.port.chain.map(({ issuer }) => issuer));
+  return [...(test.files.ca?.certificates ?? []), ...probe.port.chain]
+    .filter(({ subject }) => issuers.has(subject))
+    .map((each) => describeDates(each, now, t`The CA’s certificate`, fix))
+    .find((each) => each !== undefined);
+}
+
+/** A name of the certificate that the client can use in place of its own. */
+export function provideName(test: ClientTest, { endpoint, alias, port }: Probe): Remedy | undefined {
+  const { config } = test;
+  const [dnsName] = port.chain[0]?.dnsNames.filter((name) => !name.includes('*')) ?? [];
+  const words = t`Use a name that the certificate has.`;
+  // One setting names all members, so it fits only if there is one.
+  const isSettable = dnsName !== undefined && config.edit({ serverName: dnsName }).length > 0;
+  const isDialed = config.serverName === undefined && endpoint.url.includes(endpoint.name ?? '');
+  if (alias !== undefined && isDialed) return { words, change: { endpoint: { of: endpoint, host: alias } } };
+  const isShared = test.probes.every((each) => each.port.chain[0]?.dnsNames.includes(dnsName ?? '') ?? true);
+  return isSettable && isShared ? { words, change: { serverName: dnsName } } : undefined;
+}
+
+export const checkName: Check = (test, probe) => {
+  const { program, serverName } = test.config;
+  const { name } = probe.endpoint;
+  const [leaf] = probe.port.chain;
+  if (name === undefined || leaf === undefined || !isVerified(test, probe)) return 'skipped';
+  if (isValidForHost(leaf, name)) return undefined;
+  const isCommonName = leaf.dnsNames.length === 0 && isCommonNameMatch(leaf.commonName ?? '', name);
+  if (program.limits.acceptsCommonName && isCommonName) return undefined;
+  const names = [...leaf.dnsNames, ...leaf.ipAddresses];
+  // OpenSSL's host check compares text, so an address can stand in a DNS name.
+  if (program.limits.ignoresIpSans && names.includes(name)) return undefined;
+  const remedy = provideName(test, probe);
+  const failure = {
+    setting: serverName ?? probe.endpoint.setting,
+    ...(remedy === undefined && { isOnServer: true as const }),
+    fix: remedy ?? fixServer(test, t`Reissue this member’s server certificate with ${name} as a SAN.`),
+  };
+  return isCommonName
+    ? {
+        ...failure,
+        id: 'certificate-without-san',
+        title: t`etcd’s certificate has ${name} only as its Common Name`,
+        fact: t`${program.name} accepts only subject alternative names (SANs).`,
+      }
+    : {
+        ...failure,
+        id: 'server-san-missing',
+        title: t`etcd’s certificate is not valid for ${name}`,
+        fact:
+          names.length > 0 ? t`It is valid for ${formatSome(names)}.` : t`It has no subject alternative names (SANs).`,
+      };
+};

@@ -1,0 +1,150 @@
+/** Runs the ordered checks on what was measured with a client's settings. For each endpoint, the first failure is the answer. */
+import { cleanLine } from '../../base/clean.ts';
+import { groupBy } from '../../base/group.ts';
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import type { Cause, ClientSummary, Diagnosis, Edit, Finding } from '../types.ts';
+import { checkAccepted, checkDates, checkLimits, checkRequest } from './check-access.ts';
+import { checkKey, checkReadable, checkRoles } from './check-files.ts';
+import { checkClientPort, checkProtocol, checkTcp } from './check-port.ts';
+import { checkChain, checkName } from './check-server.ts';
+import type { ClientTest, Probe } from './evidence.ts';
+import { type Check, capitalize, type Failure, formatAddress } from './failure.ts';
+
+const CHECKS: readonly { id: string; title: string; run: Check }[] = [
+  { id: 'files', title: t`files are readable`, run: checkReadable },
+  { id: 'roles', title: t`each file is in the right role`, run: checkRoles },
+  { id: 'key', title: t`key matches certificate`, run: checkKey },
+  { id: 'tcp', title: t`TCP connection`, run: checkTcp },
+  { id: 'protocol', title: t`TLS or plain HTTP`, run: checkProtocol },
+  { id: 'port', title: t`client port`, run: checkClientPort },
+  { id: 'chain', title: t`certificate chain`, run: checkChain },
+  { id: 'dates', title: t`certificate dates`, run: checkDates },
+  { id: 'name', title: t`server name`, run: checkName },
+  { id: 'client-certificate', title: t`client certificate is accepted`, run: checkAccepted },
+  { id: 'request', title: t`real request`, run: checkRequest },
+  { id: 'limits', title: t`limits of the program`, run: checkLimits },
+];
+
+interface Outcome {
+  test: ClientTest;
+  probe: Probe;
+  passed: string[];
+  failure?: Failure & { check: string };
+}
+
+function runChecks(test: ClientTest, probe: Probe): Outcome {
+  const passed: string[] = [];
+  const { config } = test;
+  // The name of an unknown program also stands in the middle of sentences.
+  const program = config.program.id === 'other' ? { ...config.program, name: t`the client` } : config.program;
+  const named = { ...test, config: { ...config, program } };
+  for (const { id, run } of CHECKS) {
+    const result = run(named, probe);
+    if (result === undefined) passed.push(id);
+    else if (result !== 'skipped') return { test: named, probe, passed, failure: { ...result, check: id } };
+  }
+  return { test, probe, passed };
+}
+
+export const listFailures = (test: ClientTest): { probe: Probe; id: string }[] =>
+  test.probes.flatMap((probe) => {
+    const id = runChecks(test, probe).failure?.id;
+    return id === undefined ? [] : { probe, id };
+  });
+
+/** @param tests one for each etcd connection in the client's configuration */
+export function diagnoseClient(tests: readonly [ClientTest, ...ClientTest[]], causes: readonly Cause[]): Diagnosis {
+  const outcomes = tests.flatMap((test) => test.probes.map((probe) => runChecks(test, probe)));
+  const failed = outcomes
+    .flatMap(({ failure, ...rest }) => (failure ? [{ ...rest, failure }] : []))
+    // A client gets by without a member that is down, but not with a fault on the others.
+    .toSorted((a, b) => Number(a.failure.check === 'tcp') - Number(b.failure.check === 'tcp'));
+  const groups = groupBy(failed, ({ failure }) => `${failure.check} ${failure.id}`);
+  const isUntested = outcomes.some(({ failure, passed }) => !failure && !passed.includes('request'));
+  return {
+    findings: [...groups.values()].flatMap((group) => createFinding(group, causes)),
+    harmless: [],
+    unknown: { lines: [], gather: [] },
+    gaps: listGaps(tests, isUntested),
+    client: summarize(failed[0]?.test ?? tests[0], outcomes),
+  };
+}
+
+function listGaps(tests: readonly ClientTest[], isUntested: boolean): string[] {
+  const unread = tests
+    .flatMap(({ config }) => config.unread ?? [])
+    .map(({ setting: { name, line } }) => cleanLine(t`${name} (line ${line}) is not the path of a file.`));
+  if (unread.length > 0 || !isUntested) return unique(unread);
+  return [t`No request was sent: that needs an unencrypted key, and openssl on an SSH host.`];
+}
+
+function createFinding(group: readonly Required<Outcome>[], causes: readonly Cause[]): Finding[] {
+  const [first] = group;
+  if (first === undefined) return [];
+  const { test, failure } = first;
+  const { setting, fix, isOnServer } = failure;
+  const { host, file, service, config } = test;
+  const edits = mergeEdits(group);
+  const isChanged = !isOnServer && (edits.length > 0 || fix.commands !== undefined);
+  const needsRestart = isChanged && config.program.reload === 'restart';
+  const words = needsRestart && !service ? `${fix.words} ${t`Then restart ${config.program.name}.`}` : fix.words;
+  return [
+    {
+      id: failure.id,
+      title: toSentence(failure.title),
+      certainty: failure.certainty ?? 'proved',
+      hosts: isOnServer ? unique(group.map(({ probe }) => formatAddress(probe))) : [''],
+      source: {
+        ...(host && { host }),
+        ...(file && { file: cleanLine(file) }),
+        ...(setting && { text: cleanLine(setting.text) }),
+        ...(setting?.line && { line: setting.line }),
+      },
+      evidence: unique(group.map((each) => toSentence(each.failure.fact))),
+      explanation: causes.find(({ id }) => id === failure.id)?.explanation ?? '',
+      fix: {
+        words: [cleanLine(words)],
+        commands: (fix.commands ?? []).map(cleanLine),
+        ...(edits.length > 0 && { edits }),
+        ...(needsRestart && service && { restart: service.restart }),
+      },
+    },
+  ];
+}
+
+const toSentence = (text: string): string => cleanLine(text.startsWith(t`the client`) ? capitalize(text) : text);
+
+/** Endpoints with the same fault often need the same edit. */
+function mergeEdits(group: readonly Required<Outcome>[]): Edit[] {
+  const edits = group.flatMap(
+    ({ test, failure: { fix } }) => fix.edits ?? (fix.change ? test.config.edit(fix.change) : []),
+  );
+  return [...new Map(edits.map((edit) => [`${edit.line} ${edit.old ?? `+${edit.text}`}`, edit])).values()];
+}
+
+function summarize({ config, host, file }: ClientTest, outcomes: readonly Outcome[]): ClientSummary {
+  const { program, endpoints, scheme, ca, certificate, key, serverName, assumptions } = config;
+  const settings = [
+    ...endpoints.map(({ setting }) => ['endpoints', setting] as const),
+    ...Object.entries({ scheme, ca, certificate, key, serverName }),
+  ].flatMap(([role, setting]) =>
+    setting ? [{ role, name: cleanLine(setting.name), value: cleanLine(setting.value), line: setting.line }] : [],
+  );
+  const getState = (id: string) => {
+    if (outcomes.some(({ failure }) => failure?.check === id)) return 'failed';
+    return outcomes.some(({ passed }) => passed.includes(id)) ? 'passed' : 'skipped';
+  };
+  return {
+    id: program.id,
+    name: program.name,
+    ...(host && { host }),
+    ...(file && { file: cleanLine(file) }),
+    endpoints: unique(outcomes.map(({ probe }) => cleanLine(probe.endpoint.url))),
+    settings: [...new Map(settings.map((each) => [JSON.stringify(each), each])).values()].toSorted(
+      (a, b) => a.line - b.line,
+    ),
+    assumptions: assumptions.map(cleanLine),
+    checks: CHECKS.map(({ id, title }) => ({ id, title, state: getState(id) })),
+  };
+}

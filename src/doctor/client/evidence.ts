@@ -1,0 +1,62 @@
+/** What was measured with a client's own settings, on its host. */
+import type { DialEvidence, FileEvidence } from '../evidence.ts';
+import type { ClientConfig, ClientEndpoint } from './types.ts';
+
+export const FILE_ROLES = ['ca', 'certificate', 'key'] as const;
+export type ClientFileRole = (typeof FILE_ROLES)[number];
+
+export interface ClientFileEvidence extends FileEvidence {
+  /** The file or folder that keeps the service's user out, with its "owner:group". */
+  blockedAt?: { path: string; owner: string };
+}
+
+export interface ClientTest {
+  config: ClientConfig;
+  /** Absent for this computer, and for settings that were pasted. */
+  host?: string | undefined;
+  file?: string | undefined;
+  /** The folder that relative paths start from, and where new files go. */
+  folder: string;
+  /** The clock of the client's host, epoch milliseconds. */
+  now: number;
+  /** What comes before a command that needs root there: "sudo ". */
+  sudo: string;
+  /** Set if the client runs as a service there. */
+  service?: { restart: string; user?: string; group?: string } | undefined;
+  files: Partial<Record<ClientFileRole, ClientFileEvidence>>;
+  /** PEM of the host's trust store; read only for a client without a CA file. */
+  systemCas?: string | undefined;
+  probes: Probe[];
+  /** Certificates and keys in the same folders, from which a fix picks the right ones. Read only after a failure. */
+  nearby: ClientFileEvidence[];
+  /** The saved cluster that the endpoints belong to. */
+  cluster?: SavedTarget | undefined;
+}
+
+export interface SavedTarget {
+  name: string;
+  members: { clientUrl: string; peerUrl: string }[];
+  caPem?: string | undefined;
+}
+
+export interface Probe {
+  endpoint: ClientEndpoint;
+  /** What the port shows before it verifies a client. */
+  port: DialEvidence;
+  /** To the client's own kind of request. Absent if it could not be sent. */
+  answer?: Answer;
+  /** The server's clock minus that of the client's host, in milliseconds. */
+  skewMs?: number;
+  /** Set if this is a peer port: the members that it lists. */
+  peers?: { peerUrls: string[]; clientUrls: string[] }[];
+  /** A name or address from the server's certificate that leads to the same server. Tried only after a failure. */
+  alias?: string;
+}
+
+export type Answer =
+  /** `status` is that of gRPC or HTTP. `text`: etcd's error message. */
+  | { kind: 'ok' | 'error'; status: number; text: string }
+  /** The connection ended before an answer. */
+  | { kind: 'closed'; alert?: number }
+  /** `other`: an answer in another protocol. */
+  | { kind: 'timeout' | 'other' };

@@ -1,0 +1,85 @@
+/** What a check returns, and the parts that many fixes share. */
+import { posix } from 'node:path';
+import { t } from '../../base/language.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
+import type { CertificateInfo } from '../../pki/types.ts';
+import type { Certainty, Edit } from '../types.ts';
+import type { ClientFileRole, ClientTest, Probe } from './evidence.ts';
+import type { ClientChange, ClientConfig, ClientSetting } from './types.ts';
+
+export interface Remedy {
+  words: string;
+  commands?: string[];
+  /** Of the client's settings. `edits` are used as they are. */
+  change?: ClientChange;
+  edits?: Edit[];
+}
+
+export interface Failure {
+  /** Id of the cause. */
+  id: string;
+  /** Default: proved. */
+  certainty?: Certainty;
+  title: string;
+  /** The deciding fact. */
+  fact: string;
+  /** The setting that led here. */
+  setting?: ClientSetting | undefined;
+  /** etcd has to change, not the client. */
+  isOnServer?: true;
+  fix: Remedy;
+}
+
+/** @returns undefined if it passes; 'skipped' if it does not apply or could not be made */
+export type Check = (test: ClientTest, probe: Probe) => Failure | 'skipped' | undefined;
+
+export const ROLE_NAMES: Readonly<Record<ClientFileRole, string>> = {
+  ca: t`CA file`,
+  certificate: t`certificate`,
+  key: t`key`,
+};
+
+export const formatAddress = ({ endpoint }: Probe): string => endpoint.url.replace(/^https?:\/\//, '');
+
+export const isSecure = ({ endpoint }: Probe): boolean => endpoint.url.startsWith('https:');
+
+/** Whether one of these is set in a way that cannot be checked, such as inline or by a variable. */
+export const isUnread = ({ unread = [] }: ClientConfig, ...roles: ClientFileRole[]): boolean =>
+  unread.some(({ role }) => roles.includes(role));
+
+/** The Common Name of a subject or issuer, else all of it. */
+export const shortenName = (name: string): string => /(?:^|, ?)CN=((?:\\.|[^,])+)/.exec(name)?.[1] ?? name;
+
+export const capitalize = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+
+export const formatMoment = (moment: number): string =>
+  `${new Date(moment).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+
+export const hasUsage = ({ extendedKeyUsage: usages = [] }: CertificateInfo, usage: string): boolean =>
+  usages.length === 0 || usages.includes(usage) || usages.includes('anyExtendedKeyUsage');
+
+/** A path for a new file beside the client's others, which overwrites none that was seen. */
+export function choosePath({ files, nearby, folder }: ClientTest, name: string): string {
+  const beside = files.certificate ?? files.ca;
+  const { name: stem, ext } = posix.parse(name);
+  const taken = new Set([...Object.values(files), ...nearby].flatMap(({ exists, path }) => (exists ? path : [])));
+  for (let count = 1; ; count++) {
+    const path = posix.join(beside ? posix.dirname(beside.path) : folder, count > 1 ? `${stem}-${count}${ext}` : name);
+    if (!taken.has(path)) return path;
+  }
+}
+
+/** Converts a file with openssl. Copying it first gives the result the original's owner and mode. */
+export function convertFile(test: ClientTest, role: ClientFileRole, suffix: string, openssl: string[]) {
+  const from = test.files[role]?.path ?? '';
+  const to = choosePath(test, `${posix.parse(from).name}${suffix}.pem`);
+  const commands = [
+    ['cp', '-p', from, to],
+    ['openssl', ...openssl, '-in', from, '-out', to],
+  ];
+  return { commands: commands.map((each) => `${test.sudo}${quoteAll(each)}`), change: { [role]: to } };
+}
+
+/** For a fault of etcd: the doctor can fix a saved cluster itself. */
+export const fixServer = ({ cluster }: ClientTest, words: string): Remedy =>
+  cluster === undefined ? { words } : { words, commands: [`etcd-wizard doctor ${quote(cluster.name)}`] };

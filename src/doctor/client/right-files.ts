@@ -1,0 +1,86 @@
+/** Finds the CA, certificate and key that would work, among the files beside the client's own. */
+import { t } from '../../base/language.ts';
+import { getValidity } from '../../pki/expiry.ts';
+import type { VerifyProblem } from '../../pki/problems.ts';
+import { verifyLikeGo } from '../../pki/verify.ts';
+import type { ClientFileEvidence, ClientTest, Probe } from './evidence.ts';
+import { choosePath, hasUsage, type Remedy, shortenName } from './failure.ts';
+
+/** Verifies the chain that the server presents, without its name. */
+export function listChainProblems({ now }: ClientTest, { port }: Probe, roots: string, more = ''): VerifyProblem[] {
+  const result = verifyLikeGo({ leaf: port.chainPem ?? '', intermediates: more, roots, purpose: 'server', now });
+  return result.ok ? [] : result.problems;
+}
+
+export const isTrusted = (test: ClientTest, probe: Probe, roots = '', more = ''): boolean =>
+  roots !== '' && !listChainProblems(test, probe, roots, more).some(({ code }) => code === 'unknown-authority');
+
+const listUsable = ({ files, nearby }: ClientTest): ClientFileEvidence[] =>
+  [...Object.values(files), ...nearby].filter(({ denied }) => denied === undefined);
+
+/** Files with nothing but CA certificates, those with a root first. */
+export function listCaFiles(test: ClientTest): ClientFileEvidence[] {
+  const hasRoot = ({ certificates }: ClientFileEvidence) => Number(certificates.some((each) => each.selfSigned));
+  return listUsable(test)
+    .filter(({ certificates, key }) => !key && certificates.length > 0 && certificates.every(({ isCa }) => isCa))
+    .toSorted((a, b) => hasRoot(b) - hasRoot(a));
+}
+
+export const findCaFile = (test: ClientTest, probe: Probe): ClientFileEvidence | undefined =>
+  probe.port.chainPem === undefined ? undefined : listCaFiles(test).find(({ text }) => isTrusted(test, probe, text));
+
+/** The CA at the top of the server's chain. */
+export const getServerIssuer = ({ port }: Probe): string => shortenName(port.chain.at(-1)?.issuer ?? '');
+
+export function provideCa(test: ClientTest, probe: Probe): Remedy {
+  const found = findCaFile(test, probe);
+  if (found !== undefined) return { words: t`Use the CA that signed etcd’s certificate.`, change: { ca: found.path } };
+  const ca = choosePath(test, 'etcd-ca.pem');
+  const issuer = getServerIssuer(probe);
+  return {
+    words: issuer === '' ? t`Copy etcd’s CA certificate to ${ca}.` : t`Copy the certificate of "${issuer}" to ${ca}.`,
+    change: { ca },
+  };
+}
+
+export function findKeyFile(test: ClientTest, { certificates }: ClientFileEvidence): ClientFileEvidence | undefined {
+  const { needsPkcs8 } = test.config.program.limits;
+  const wanted = certificates[0]?.publicKey;
+  return listUsable(test).find(
+    ({ key, blocks = [] }) => wanted && key?.publicKey === wanted && (!needsPkcs8 || blocks.includes('PRIVATE KEY')),
+  );
+}
+
+/** Whether one of the certificates was signed by a CA that the port asks for. A port may also name none. */
+export const isAcceptable = ({ certificates }: ClientFileEvidence, { port: { acceptableCas = [] } }: Probe): boolean =>
+  acceptableCas.length === 0 || certificates.some(({ issuer }) => acceptableCas.includes(issuer));
+
+export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous = false } = {}): Remedy {
+  const [pair] = test.nearby.flatMap((file) => {
+    const [leaf] = file.certificates;
+    const isFit =
+      leaf !== undefined &&
+      leaf.fingerprint !== test.files.certificate?.certificates[0]?.fingerprint &&
+      file.denied === undefined &&
+      !leaf.isCa &&
+      // A member's own certificate would work, but must not be shared with a client.
+      !leaf.extendedKeyUsage?.includes('serverAuth') &&
+      hasUsage(leaf, 'clientAuth') &&
+      getValidity(leaf, test.now) === 'valid' &&
+      !(isAnonymous && leaf.commonName) &&
+      probe.port.asksCertificate === true &&
+      isAcceptable(file, probe);
+    const key = isFit ? findKeyFile(test, file) : undefined;
+    // Some programs take the key from the certificate file, and have no setting for it.
+    const change = key && { certificate: file.path, key: key.path };
+    return change && test.config.edit(change).length > 0 ? [change] : [];
+  });
+  if (pair !== undefined) return { words: t`Use the valid client certificate in the same folder.`, change: pair };
+  const ca = shortenName(probe.port.acceptableCas?.[0] ?? probe.port.chain.at(-1)?.issuer ?? 'etcd');
+  const words = isAnonymous
+    ? t`Issue a client certificate without a Common Name from "${ca}".`
+    : t`Issue a client certificate (clientAuth) from "${ca}".`;
+  const certificate = choosePath(test, 'etcd-client.pem');
+  const isCombined = test.config.program.limits.readsKeyFromCertificate && test.config.key === undefined;
+  return { words, change: { certificate, ...(!isCombined && { key: choosePath(test, 'etcd-client-key.pem') }) } };
+}

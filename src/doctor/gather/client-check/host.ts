@@ -1,0 +1,49 @@
+/** The host on which a client is tested: this computer, or one that SSH reaches. */
+import type { Duplex } from 'node:stream';
+import type { ClientFileEvidence, ClientTest } from '../../client/evidence.ts';
+
+export interface TlsRequest {
+  host: string;
+  port: number;
+  /** For SNI. */
+  name: string;
+  alpn: 'h2' | 'http/1.1';
+  /** `ca` is given to a library that completes the client's chain from it. */
+  files: ClientTest['files'];
+}
+
+export interface Channel {
+  socket: Duplex;
+  /** What ended it, which has the number of a TLS alert. Call it after the socket has failed. */
+  readFailure(): Promise<string>;
+}
+
+export interface ClientHost {
+  /** Absent for this computer. */
+  name?: string;
+  workingFolder: string;
+  now(): number;
+  /** What a command needs before it to change files of this owner. */
+  getSudo(owner: string | undefined): string;
+  findService(name: string): Promise<ClientTest['service']>;
+  /** @param user tests whether this user can read them */
+  readFiles(paths: readonly string[], user?: string): Promise<ClientFileEvidence[]>;
+  /** @returns paths; none if it cannot be read */
+  listFolder(folder: string): Promise<string[]>;
+  readSystemCas(): Promise<string | undefined>;
+  /** @throws DialError */
+  dial(host: string, port: number, timeoutMs?: number): Promise<Duplex>;
+  /** Does not verify the server: the checks do that by the client's rules, and nothing secret is sent. */
+  connect(request: TlsRequest): Promise<Channel>;
+}
+
+/** Debian and Alpine, Fedora, SUSE, macOS. */
+export const SYSTEM_CA_FILES = [
+  '/etc/ssl/certs/ca-certificates.crt',
+  '/etc/pki/tls/certs/ca-bundle.crt',
+  '/etc/ssl/ca-bundle.pem',
+  '/etc/ssl/cert.pem',
+];
+
+/** Just below the limit of a port's inspection, so that the dial reports its own failure. */
+export const DIAL_TIMEOUT_MS = 2900;

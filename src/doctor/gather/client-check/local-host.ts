@@ -1,0 +1,73 @@
+/** This computer as a client's host. Files are read with the rights of the user who runs the doctor. */
+import { readdir } from 'node:fs/promises';
+import { userInfo } from 'node:os';
+import { join } from 'node:path';
+import type { Duplex } from 'node:stream';
+import { createSecureContext, type SecureContextOptions } from 'node:tls';
+import { readRegularFile } from '../../../base/regular-file.ts';
+import { isWindows } from '../../../base/system.ts';
+import { openTls, TIMEOUTS } from '../../../health/connect.ts';
+import { dialDirectly } from '../../../hosts/dial.ts';
+import { MAX_FILE_BYTES } from '../../file-evidence.ts';
+import { readLocalFile } from '../client.ts';
+import { waitForVerdict } from '../handshake.ts';
+import { type Channel, type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type TlsRequest } from './host.ts';
+
+export function createLocalHost(
+  environment: NodeJS.ProcessEnv,
+  /** Services and their users are looked up by the same scripts as on other hosts. */
+  scripts: Pick<ClientHost, 'findService' | 'readFiles'>,
+): ClientHost {
+  const texts = new Map<string | undefined, string>();
+  const isRoot = process.getuid?.() === 0;
+  const dial = (host: string, port: number, timeoutMs = DIAL_TIMEOUT_MS) => dialDirectly(host, port, { timeoutMs });
+  return {
+    workingFolder: process.cwd(),
+    now: Date.now,
+    getSudo: (owner) => (isRoot || isWindows() || owner === undefined || owner === userInfo().username ? '' : 'sudo '),
+    findService: async (name) => (process.platform === 'linux' ? scripts.findService(name) : undefined),
+    async readFiles(paths, user) {
+      const [files, access] = await Promise.all([
+        Promise.all(paths.map(readLocalFile)),
+        user === undefined ? [] : scripts.readFiles(paths, user),
+      ]);
+      return files.map(({ evidence, text }, index) => {
+        texts.set(evidence.path, text);
+        const { denied, blockedAt } = access[index] ?? {};
+        return { ...evidence, ...(denied !== undefined && { denied, blockedAt }) };
+      });
+    },
+    listFolder: async (folder) => (await readdir(folder).catch(() => [])).sort().map((name) => join(folder, name)),
+    async readSystemCas() {
+      for (const path of [environment.SSL_CERT_FILE ?? [], SYSTEM_CA_FILES].flat()) {
+        const file = await readRegularFile(path, MAX_FILE_BYTES).catch(() => undefined);
+        if (file !== undefined) return file.bytes.toString('latin1');
+      }
+      return undefined;
+    },
+    dial,
+    async connect(request) {
+      const { ca, certificate, key } = request.files;
+      const own = { ca: ca?.text, cert: certificate?.text, key: texts.get(key?.path) };
+      return connectTls(await dial(request.host, request.port), request, own);
+    },
+  };
+}
+
+/** @throws EndpointError if the handshake fails */
+export async function connectTls(raw: Duplex, request: TlsRequest, own: SecureContextOptions): Promise<Channel> {
+  // Whether a key is strong enough is for etcd to say.
+  const context = createSecureContext({ ...own, ca: own.ca ?? [], ciphers: 'DEFAULT:@SECLEVEL=0' });
+  const secured = await openTls(raw, { host: request.name, port: request.port, secure: true }, context, {
+    clientCertificate: own.cert !== undefined,
+    timeoutMs: TIMEOUTS.tls,
+    chain: [],
+    isHttp2: request.alpn === 'h2',
+    tolerant: true,
+  });
+  const { socket } = secured;
+  // Over an SSH channel, an alert does not close the socket by itself.
+  for (const event of ['error', 'end']) socket.once(event, () => socket.destroy());
+  if (socket.getProtocol() === 'TLSv1.3') await waitForVerdict(socket);
+  return { socket, readFailure: async () => String(secured.ending) };
+}

@@ -1,0 +1,165 @@
+/** Measures one endpoint as the client would meet it: the port, then one real request with the client's files. */
+import { isIP } from 'node:net';
+import { cleanLine } from '../../../base/clean.ts';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { parseAddress, TIMEOUTS } from '../../../health/connect.ts';
+import { codeOf, EndpointError, tcpFailure } from '../../../health/failure.ts';
+import { exchange, startSession } from '../../../health/grpc-request.ts';
+import { encodeMessage } from '../../../health/protobuf.ts';
+import { stripBrackets } from '../../../pki/hostname.ts';
+import type { Answer, ClientTest, Probe } from '../../client/evidence.ts';
+import { hasUsage, isUnread } from '../../client/failure.ts';
+import type { ClientEndpoint } from '../../client/types.ts';
+import type { DialEvidence } from '../../evidence.ts';
+import { inspectPort } from '../dial.ts';
+import { parseFields, requestOnce } from '../exchange.ts';
+import { sendHello, toDialEvidence } from '../hello.ts';
+import type { Channel, ClientHost, TlsRequest } from './host.ts';
+
+type Client = Pick<ClientTest, 'config' | 'files'>;
+
+/** The key that `etcdctl endpoint health` reads. It need not exist. */
+const KEY = 'health';
+/** A gateway that cannot connect to its own member keeps trying, so waiting longer shows nothing more. */
+const BROKEN_GATEWAY_MS = 400;
+
+/** @throws WizardError `remote` if the host has no way to open a connection; the signal's reason */
+export async function probeEndpoint(
+  host: ClientHost,
+  client: Client,
+  endpoint: ClientEndpoint,
+  signal: AbortSignal,
+): Promise<Probe> {
+  const port = await inspectEndpoint(host, endpoint, signal);
+  const address = parseAddress(endpoint.url);
+  const { certificate, key, ca } = client.files;
+  const hasPair =
+    certificate === undefined
+      ? !isUnread(client.config, 'certificate', 'key')
+      : key?.key?.publicKey !== undefined && key.key.publicKey === certificate.certificates[0]?.publicKey;
+  if (port.plain !== (address.secure ? 'tls' : 'http') || (address.secure && !hasPair)) return { endpoint, port };
+  const files = { certificate, key, ...(client.config.program.limits.completesChain && ca?.text && { ca }) };
+  const open = async (alpn: TlsRequest['alpn']): Promise<Channel> =>
+    address.secure
+      ? host.connect({ ...address, name: endpoint.name ?? address.host, alpn, files })
+      : { socket: await host.dial(address.host, address.port), readFailure: async () => '' };
+  const [answer, members] = await Promise.all([
+    sendClientRequest(open, client, { endpoint, port }, host.name === undefined),
+    open('http/1.1')
+      .then(({ socket }) => requestOnce(socket, { ...address, path: '/members' }, TIMEOUTS.request))
+      .catch(() => undefined), // the client's own request reports it
+  ]);
+  const date = Date.parse(members?.headers.date ?? '');
+  const peers = members?.status === 200 ? parsePeers(members.body) : undefined;
+  return { endpoint, port, answer, ...(date > 0 && { skewMs: date - host.now() }), ...(peers && { peers }) };
+}
+
+async function inspectEndpoint(host: ClientHost, { url, name }: ClientEndpoint, signal: AbortSignal) {
+  const address = parseAddress(url);
+  let failure: EndpointError | undefined;
+  const dial = () =>
+    host.dial(address.host, address.port).catch((thrown: unknown) => {
+      failure = tcpFailure(thrown, address.host, address.port);
+      throw thrown;
+    });
+  // A proxy may choose the server by SNI.
+  const named = new URL(url);
+  if (name !== undefined && isIP(name) === 0) named.hostname = name;
+  const target = { from: host.name ?? 'controller', to: url, port: 'client', url: named.href } as const;
+  const [port] = await inspectPort(target, { credentials: {}, certificates: [], dial, signal });
+  if (port === undefined || failure?.kind === 'prohibited')
+    throw new WizardError('remote', t`No connection can be tested from ${host.name}.`, {
+      why: t`Its SSH server forbids forwarding, and it has neither bash nor nc.`,
+    });
+  const isUnreached = port.stage === 'dns' || port.stage === 'tcp';
+  return { ...port, url, ...(isUnreached && failure && { said: failure.message }) };
+}
+
+async function sendClientRequest(
+  open: (alpn: TlsRequest['alpn']) => Promise<Channel>,
+  { config: { api, path = '/version' } }: Client,
+  { endpoint, port }: Probe,
+  isQuick: boolean,
+): Promise<Answer> {
+  let channel: Channel | undefined;
+  try {
+    channel = await open(api === 'grpc' ? 'h2' : 'http/1.1');
+    if (channel.socket.destroyed) throw { code: 'ECONNRESET' };
+    if (api === 'grpc') return await callRange(channel, endpoint.url);
+    const address = parseAddress(endpoint.url);
+    const isBroken = isQuick && port.asksCertificate && port.chain[0] && !hasUsage(port.chain[0], 'clientAuth');
+    const { status, body } = await (api === 'gateway'
+      ? requestOnce(
+          channel.socket,
+          { ...address, path: '/v3/kv/range', method: 'POST' },
+          isBroken ? BROKEN_GATEWAY_MS : TIMEOUTS.request,
+          JSON.stringify({ key: Buffer.from(KEY).toString('base64') }),
+        )
+      : requestOnce(channel.socket, { ...address, path: encodeURI(path) }, TIMEOUTS.request));
+    const { message, error, reason, errorCode } = parseFields(body);
+    // A GET where the client would POST, or a missing key of the v2 API, still shows that the path is served.
+    const isServed = status < 400 || (api === 'http' && ((status < 500 && status !== 404) || errorCode !== undefined));
+    const text = cleanLine(
+      String(message ?? error ?? reason ?? body)
+        .trim()
+        .slice(0, 200),
+    );
+    return isServed ? { kind: 'ok', status, text: '' } : { kind: 'error', status, text };
+  } catch (thrown) {
+    return await describeFailure(thrown, channel);
+  } finally {
+    channel?.socket.destroy();
+  }
+}
+
+async function callRange({ socket }: Channel, url: string): Promise<Answer> {
+  const session = startSession(socket);
+  try {
+    const range = new URL('/etcdserverpb.KV/Range', url);
+    await exchange({ session, hasAnswered: false }, range, encodeMessage({ 1: KEY }), { timeoutMs: TIMEOUTS.request });
+    return { kind: 'ok', status: 0, text: '' };
+  } finally {
+    session.destroy();
+  }
+}
+
+async function describeFailure(thrown: unknown, channel: Channel | undefined): Promise<Answer> {
+  if (thrown instanceof EndpointError && thrown.stage === 'etcd')
+    return { kind: 'error', status: Number(thrown.code), text: thrown.message.replace(/^.*?: /, '') };
+  const code = codeOf(thrown);
+  // Metrics are larger than what is read.
+  if (code === 'ERR_TOO_LARGE') return { kind: 'ok', status: 200, text: '' };
+  if (code === 'ETIMEDOUT') return { kind: 'timeout' };
+  if (/^(?:HPE_|ERR_NOT_GRPC|ERR_HTTP2_ERROR)/.test(code)) return { kind: 'other' };
+  channel?.socket.destroy();
+  const failure = `${(thrown as Error).cause} ${await channel?.readFailure()}`;
+  const alert = Number(/SSL alert number (\d{1,3})/.exec(failure)?.[1]);
+  return { kind: 'closed', ...(alert > 0 && { alert }) };
+}
+
+function parsePeers(body: string): Probe['peers'] {
+  const { list } = parseFields(`{"list":${body}}`);
+  const toUrls = (urls: unknown): string[] => (Array.isArray(urls) ? urls.map(String) : []);
+  const peers = (Array.isArray(list) ? list : []).map((each) => ({
+    peerUrls: toUrls(each?.peerURLs),
+    clientUrls: toUrls(each?.clientURLs),
+  }));
+  return peers.some(({ peerUrls }) => peerUrls.length > 0) ? peers : undefined;
+}
+
+const MAX_ALIASES = 6;
+const ALIAS_TIMEOUT_MS = 500;
+
+/** Finds a name in the server's certificate under which the client's host reaches the same server. */
+export async function findAlias(host: ClientHost, { endpoint, port }: Probe, isIpAllowed: boolean) {
+  const [leaf] = port.chain;
+  if (leaf === undefined) return undefined;
+  const names = [...leaf.dnsNames.filter((name) => /^[\w.-]+$/.test(name)), ...(isIpAllowed ? leaf.ipAddresses : [])];
+  const reach = async (name: string): Promise<DialEvidence['chain'] | undefined> => {
+    const socket = await host.dial(name, parseAddress(endpoint.url).port, ALIAS_TIMEOUT_MS);
+    return (await toDialEvidence(await sendHello(socket, stripBrackets(name), ALIAS_TIMEOUT_MS))).chain;
+  };
+  const chains = await Promise.all(names.slice(0, MAX_ALIASES).map((name) => reach(name).catch(() => undefined)));
+  return names[chains.findIndex((chain) => chain?.[0]?.fingerprint === leaf.fingerprint)];
+}

@@ -1,0 +1,153 @@
+/** A client's host behind a transport. Its private keys stay there: openssl on the host makes the handshake. */
+import { isIP } from 'node:net';
+import { posix } from 'node:path';
+import { decodeText } from '../../../base/decode-text.ts';
+import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { type FactRecord, parseFactReport } from '../../../hosts/facts-lines.ts';
+import { dialFromHost, openPipe } from '../../../hosts/pipe.ts';
+import { BOOT, scriptThenInput } from '../../../hosts/scripts/boot.ts';
+import {
+  CLIENT_CONFIG_SCRIPT,
+  CLIENT_SERVICE_SCRIPT,
+  LIST_FOLDER_SCRIPT,
+  TLS_PIPE_SCRIPT,
+} from '../../../hosts/scripts/client.ts';
+import { DOCTOR_FILES_SCRIPT } from '../../../hosts/scripts/doctor-files.ts';
+import { getServiceCommands, toRootCommands } from '../../../hosts/service-commands.ts';
+import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
+import type { ClientFileEvidence } from '../../client/evidence.ts';
+import { buildKeyFile, buildPublicFile, FileReport } from '../host-files.ts';
+import { type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type TlsRequest } from './host.ts';
+import { connectTls } from './local-host.ts';
+
+/** Runs scripts as root if the login may, and otherwise as the login's user. */
+export class HostScripts {
+  readonly transport: Transport;
+  readonly #signal: AbortSignal;
+  #isPrivileged = true;
+
+  constructor(transport: Transport, signal: AbortSignal) {
+    this.transport = transport;
+    this.#signal = signal;
+  }
+
+  get options(): ExecOptions {
+    return { privileged: this.#isPrivileged, signal: this.#signal, label: t`test the client` };
+  }
+
+  /** @throws WizardError `remote` if the script did not finish, and errors of `exec` */
+  async run(script: string, options: ExecOptions): Promise<FactRecord[]> {
+    const exec = () => this.transport.exec(script, { ...this.options, ...options });
+    const { stdout, stderr } = await exec().catch((thrown: unknown) => {
+      if (asWizardError(thrown).code !== 'privilege') throw thrown;
+      this.#isPrivileged = false;
+      return exec();
+    });
+    const { records, complete } = parseFactReport(stdout.toString());
+    if (complete) return records;
+    const why = stderr.toString().trim().split('\n').at(-1);
+    throw new WizardError('remote', t`The host inspection ended early`, { host: this.transport.host, why });
+  }
+
+  async findService(name: string): ReturnType<ClientHost['findService']> {
+    const records = await this.run(CLIENT_SERVICE_SCRIPT, { args: [name] });
+    const [init, user, group] = records.find(({ key }) => key === 'service')?.fields ?? [];
+    if (init !== 'systemd' && init !== 'openrc') return undefined;
+    const [restart = ''] = toRootCommands(this.transport, [getServiceCommands(init).start(name, 'restart')]);
+    return { restart, ...(user && user !== 'root' && { user }), ...(group && { group }) };
+  }
+
+  async inspectFiles(questions: readonly (readonly [kind: string, value: string])[]): Promise<FileReport> {
+    const lines = questions.filter(([, value]) => !/[\t\n\r\0]/.test(value)).map((each) => `${each.join('\t')}\n`);
+    const input = scriptThenInput(DOCTOR_FILES_SCRIPT, Buffer.from(`${lines.join('')}end\t\n`));
+    return new FileReport(await this.run(BOOT, { input }));
+  }
+
+  /** Any file may hold certificates, a key or both. */
+  async readFiles(paths: readonly string[], user?: string): Promise<ClientFileEvidence[]> {
+    const report = await this.inspectFiles([
+      ...(user === undefined ? [] : [['user', user] as const]),
+      ...paths.flatMap((path) => [['public', path] as const, ['key', path] as const]),
+    ]);
+    return paths.map((path) => {
+      const secret = buildKeyFile(report, path);
+      const { key: _emptied, ...file } = buildPublicFile(report, path);
+      const [blocked, details = ''] = report.all('denied', path)[0] ?? [];
+      return {
+        ...file,
+        ...(secret.key && { form: 'pem', key: secret.key, blocks: secret.blocks, damage: secret.damage }),
+        ...(blocked !== undefined && { blockedAt: { path: blocked, owner: details.split(' ')[1] ?? '' } }),
+      };
+    });
+  }
+}
+
+export interface RemoteConfig {
+  host: ClientHost;
+  /** Absolute. */
+  path?: string;
+  /** Without private keys. */
+  text?: string;
+  /** Why there is no text. */
+  refusal?: string;
+}
+
+/** @param file the client's configuration on that host, if it is to be read there */
+export async function openRemoteHost(transport: Transport, signal: AbortSignal, file?: string): Promise<RemoteConfig> {
+  const scripts = new HostScripts(transport, signal);
+  // Commands over SSH start in the home folder.
+  const relative = file?.replace(/^~\//, '');
+  const records = await scripts.run(CLIENT_CONFIG_SCRIPT, { args: relative === undefined ? [] : [relative] });
+  const find = (key: string) => records.find((record) => record.key === key);
+  const skewMs = Number(find('clock')?.fields[0]) * 1000 + 500 - Date.now() || 0;
+  const workingFolder = find('folder')?.fields[0] || '/';
+  const dial = (address: string, port: number, timeoutMs = DIAL_TIMEOUT_MS) =>
+    dialFromHost(transport, address, port, timeoutMs);
+  const host: ClientHost = {
+    name: transport.host,
+    workingFolder,
+    now: () => Date.now() + skewMs,
+    getSudo: (owner) => (transport.label.startsWith(`${owner}@`) ? '' : (toRootCommands(transport, [''])[0] ?? '')),
+    findService: (name) => scripts.findService(name),
+    readFiles: (paths, user) => scripts.readFiles(paths, user),
+    async listFolder(folder) {
+      const { stdout } = await transport.exec(LIST_FOLDER_SCRIPT, { ...scripts.options, args: [folder] });
+      return stdout.toString().split('\n');
+    },
+    async readSystemCas() {
+      const report = await scripts.inspectFiles(SYSTEM_CA_FILES.map((path) => ['public', path]));
+      return SYSTEM_CA_FILES.flatMap((path) => report.data('bytes', path)?.toString('latin1') ?? [])[0];
+    },
+    dial,
+    async connect(request) {
+      if (request.files.certificate === undefined)
+        return connectTls(await dial(request.host, request.port), request, {});
+      const { socket, ended } = openPipe(transport, TLS_PIPE_SCRIPT, {
+        ...scripts.options,
+        args: listArguments(request),
+      });
+      return { socket, readFailure: () => ended };
+    },
+  };
+  const config = find('config');
+  return {
+    host,
+    ...(relative !== undefined && { path: posix.resolve(workingFolder, relative) }),
+    ...(config ? { text: decodeText(config.data) } : { refusal: find('refused')?.fields[1] }),
+  };
+}
+
+function listArguments({ host, port, name, alpn, files: { ca, certificate, key } }: TlsRequest): string[] {
+  const options = {
+    '-connect': `${host.includes(':') ? `[${host}]` : host}:${port}`,
+    '-alpn': alpn,
+    '-servername': isIP(name) === 0 && name,
+    '-cert': certificate?.path,
+    // -cert takes only the first certificate of its file.
+    '-cert_chain': (certificate?.certificates.length ?? 0) > 1 && certificate?.path,
+    '-key': key?.path,
+    '-CAfile': ca?.path,
+  };
+  return Object.entries(options).flatMap(([option, value]) => (value ? [option, value] : []));
+}

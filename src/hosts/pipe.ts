@@ -1,0 +1,66 @@
+/** A command on a host as a stream, like a socket. */
+import { Duplex, PassThrough } from 'node:stream';
+import { classifyDialFailure } from './dial.ts';
+import { TCP_PIPE_SCRIPT } from './scripts/client.ts';
+import { DialError, type ExecOptions, type Transport } from './transport.ts';
+
+export interface Pipe {
+  /** Writes go to the command's standard input. Destroying it ends the command. */
+  socket: Duplex;
+  /** Its standard error, once it has ended. Never rejects. */
+  ended: Promise<string>;
+}
+
+export function openPipe(transport: Transport, script: string, options: ExecOptions): Pipe {
+  const input = new PassThrough();
+  const stop = new AbortController();
+  const socket = new Duplex({
+    read: () => undefined,
+    write: (bytes, _encoding, done) => void input.write(bytes, done),
+    destroy(error, done) {
+      input.end();
+      stop.abort();
+      done(error);
+    },
+  });
+  const signal = AbortSignal.any([stop.signal, ...(options.signal ? [options.signal] : [])]);
+  const ended = transport
+    .exec(script, { ...options, signal, input: () => input, onData: (bytes) => void socket.push(bytes) })
+    .then(({ stderr }) => stderr.toString(), String)
+    .finally(() => socket.push(null));
+  return { socket, ended };
+}
+
+/**
+ * Opens a TCP connection from the host, also if its sshd forbids forwarding, as Alpine's does by default.
+ * @throws DialError
+ */
+export async function dialFromHost(
+  transport: Transport,
+  host: string,
+  port: number,
+  timeoutMs: number,
+): Promise<Duplex> {
+  try {
+    return await transport.dial(host, port, { timeoutMs });
+  } catch (thrown) {
+    if (!(thrown instanceof DialError) || thrown.reason !== 'prohibited') throw thrown;
+  }
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => {
+      reject(new DialError('timeout', `${host}:${port}`));
+      socket.destroy();
+    }, timeoutMs);
+    const onLine = (line: string) => {
+      if (line !== 'connected') return;
+      clearTimeout(timer);
+      resolve(socket);
+    };
+    const { socket, ended } = openPipe(transport, TCP_PIPE_SCRIPT, { args: [host, String(port)], onLine });
+    void ended.then((message) => {
+      clearTimeout(timer);
+      const hasTool = !/nc: (?:command )?not found/.test(message);
+      reject(new DialError(hasTool ? classifyDialFailure({ message, reason: 2 }, 0) : 'prohibited', message));
+    });
+  });
+}
