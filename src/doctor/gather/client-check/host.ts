@@ -25,7 +25,8 @@ export interface ClientHost {
   now(): number;
   /** What a command needs before it to change files of this owner. */
   getSudo(owner: string | undefined): string;
-  findService(name: string): Promise<ClientTest['service']>;
+  /** @param instance of a systemd template, which is preferred if it was started */
+  findService(name: string, instance: string): Promise<ClientTest['service']>;
   /** @param user tests whether this user can read them */
   readFiles(paths: readonly string[], user?: string): Promise<ClientFileEvidence[]>;
   /** @returns paths; none if it cannot be read */

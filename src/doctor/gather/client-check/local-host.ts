@@ -25,7 +25,7 @@ export function createLocalHost(
     workingFolder: process.cwd(),
     now: Date.now,
     getSudo: (owner) => (isRoot || isWindows() || owner === undefined || owner === userInfo().username ? '' : 'sudo '),
-    findService: async (name) => (process.platform === 'linux' ? scripts.findService(name) : undefined),
+    findService: async (...names) => (process.platform === 'linux' ? scripts.findService(...names) : undefined),
     async readFiles(paths, user) {
       const [files, access] = await Promise.all([
         Promise.all(paths.map(readLocalFile)),

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { decodeText } from '../../../base/decode-text.ts';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
 import { type FactRecord, parseFactReport } from '../../../hosts/facts-lines.ts';
 import { dialFromHost, openPipe } from '../../../hosts/pipe.ts';
 import { BOOT, scriptThenInput } from '../../../hosts/scripts/boot.ts';
@@ -50,11 +51,11 @@ export class HostScripts {
     throw new WizardError('remote', t`The host inspection ended early`, { host: this.transport.host, why });
   }
 
-  async findService(name: string): ReturnType<ClientHost['findService']> {
-    const records = await this.run(CLIENT_SERVICE_SCRIPT, { args: [name] });
-    const [init, user, group] = records.find(({ key }) => key === 'service')?.fields ?? [];
+  async findService(name: string, instance: string): ReturnType<ClientHost['findService']> {
+    const records = await this.run(CLIENT_SERVICE_SCRIPT, { args: [name, instance] });
+    const [init, unit = name, user, group] = records.find(({ key }) => key === 'service')?.fields ?? [];
     if (init !== 'systemd' && init !== 'openrc') return undefined;
-    const [restart = ''] = toRootCommands(this.transport, [getServiceCommands(init).start(name, 'restart')]);
+    const [restart = ''] = toRootCommands(this.transport, [getServiceCommands(init).start(quote(unit), 'restart')]);
     return { restart, ...(user && user !== 'root' && { user }), ...(group && { group }) };
   }
 
@@ -109,7 +110,7 @@ export async function openRemoteHost(transport: Transport, signal: AbortSignal, 
     workingFolder,
     now: () => Date.now() + skewMs,
     getSudo: (owner) => (transport.label.startsWith(`${owner}@`) ? '' : (toRootCommands(transport, [''])[0] ?? '')),
-    findService: (name) => scripts.findService(name),
+    findService: (name, instance) => scripts.findService(name, instance),
     readFiles: (paths, user) => scripts.readFiles(paths, user),
     async listFolder(folder) {
       const { stdout } = await transport.exec(LIST_FOLDER_SCRIPT, { ...scripts.options, args: [folder] });
