@@ -2,7 +2,6 @@
 import { isIP } from 'node:net';
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { verifyLikeGo } from '../../pki/verify.ts';
 import { describeDates, findServerDateFault, isVerified, provideName } from './check-server.ts';
 import type { ClientFileEvidence, ClientTest, Probe } from './evidence.ts';
 import {
@@ -16,14 +15,14 @@ import {
   isUnread,
   shortenName,
 } from './failure.ts';
-import { getServerIssuer, isAcceptable, listCaFiles, provideCertificate } from './right-files.ts';
+import { getServerIssuer, isAcceptable, isOfNamesake, listCaFiles, provideCertificate } from './right-files.ts';
 
 /** False once etcd has answered. Without a request the certificate itself has to tell. */
 const mayBeRefused = ({ port, answer }: Probe): boolean =>
   port.asksCertificate !== false && port.plain === 'tls' && (answer === undefined || answer.kind === 'closed');
 
 export const checkDates: Check = (test, probe) => {
-  if (!isSecure(probe)) return 'skipped';
+  if (!isSecure(probe)) return 'irrelevant';
   const [own] = test.files.certificate?.certificates ?? [];
   const failure = findServerDateFault(test, probe);
   if (failure !== undefined || own === undefined || !mayBeRefused(probe)) return failure;
@@ -33,7 +32,8 @@ export const checkDates: Check = (test, probe) => {
 };
 
 export const checkAccepted: Check = (test, probe) => {
-  if (!isSecure(probe) || isUnread(test.config, 'certificate', 'key')) return 'skipped';
+  if (!isSecure(probe)) return 'irrelevant';
+  if (isUnread(test.config, 'certificate', 'key')) return 'skipped';
   if (!mayBeRefused(probe)) return undefined;
   const { program, ignored } = test.config;
   const { certificate } = test.files;
@@ -97,9 +97,7 @@ function explainRefusal(
     };
   }
   if (answer?.kind !== 'closed') return undefined;
-  const roots = test.files.ca?.text;
-  const own = roots ? verifyLikeGo({ leaf: file.text ?? '', roots, purpose: 'client', now: test.now }) : undefined;
-  if (own?.ok === false && own.problems.some(({ code }) => code === 'bad-signature'))
+  if (isOfNamesake(test, file))
     return {
       id: 'ca-same-name-other-key',
       title: t`${name}’s certificate is from another CA with the same name`,
@@ -171,12 +169,14 @@ export const checkRequest: Check = (test, probe) => {
         : t`Switch ${program.name} to etcd’s v3 API: v2 is off by default, and gone since etcd 3.6.`,
     );
   if (api === 'grpc' && (answer.kind === 'other' || answer.kind === 'closed'))
-    return ofServer(
-      'proxy-without-http2',
-      t`${address} does not speak gRPC`,
-      t`${program.name} needs gRPC over HTTP/2. A proxy or a metrics port may be answering instead.`,
-      t`Connect to etcd’s client port directly, or make the proxy pass TCP through.`,
-    );
+    return {
+      id: 'proxy-without-http2',
+      certainty: 'likely',
+      title: t`${address} does not speak gRPC`,
+      fact: t`${program.name} needs gRPC over HTTP/2. A proxy or a metrics port may be answering instead.`,
+      setting: probe.endpoint.setting,
+      fix: { words: t`Connect to etcd’s client port directly, or make the proxy pass TCP through.` },
+    };
   if (status === 404)
     return {
       id: 'request-wrong',
@@ -200,7 +200,7 @@ export const checkLimits: Check = (test, probe) => {
   const { config, files } = test;
   const { name, limits } = config.program;
   const { answer, endpoint, port } = probe;
-  if (!isSecure(probe)) return 'skipped';
+  if (!isSecure(probe)) return 'irrelevant';
   const label = files.key?.blocks?.find((each) => /^(?:RSA|EC) PRIVATE KEY$/.test(each));
   if (limits.needsPkcs8 && label !== undefined)
     return {

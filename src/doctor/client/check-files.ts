@@ -17,7 +17,7 @@ const usesFiles = (test: ClientTest, probe: Probe): boolean =>
   Object.keys(test.files).length > 0 && (isSecure(probe) || probe.port.plain !== 'http');
 
 function checkEach(check: FileCheck, test: ClientTest, probe: Probe): ReturnType<Check> {
-  if (!usesFiles(test, probe)) return 'skipped';
+  if (!usesFiles(test, probe)) return 'irrelevant';
   for (const role of FILE_ROLES) {
     const file = test.files[role];
     const failure = file && check(test, probe, role, file);
@@ -30,9 +30,11 @@ function replaceFile(test: ClientTest, probe: Probe, role: ClientFileRole): Reme
   if (role === 'ca') return provideCa(test, probe);
   const { certificate } = test.files;
   const key = role === 'key' && certificate ? findKeyFile(test, certificate) : undefined;
-  return key === undefined
-    ? provideCertificate(test, probe)
-    : { words: t`Use the key that belongs to the certificate.`, change: { key: key.path } };
+  if (key === undefined) return provideCertificate(test, probe);
+  const words = t`Use the key that belongs to the certificate.`;
+  if (!test.config.program.limits.readsKeyBesideCertificate) return { words, change: { key: key.path } };
+  if (key.certificates.length > 0) return { words, change: { certificate: key.path } };
+  return { words: t`Put the key from ${key.path} into ${certificate?.path}, in place of any other.` };
 }
 
 const findUnreadable: FileCheck = (test, probe, role, file) => {
@@ -58,7 +60,8 @@ const findUnreadable: FileCheck = (test, probe, role, file) => {
       fact: t`It runs as ${test.service?.user}, who has no access to ${file.denied}.`,
       fix: { words: t`Give that user access.`, commands: grantAccess(test, file) },
     };
-  if (file.unreadable === undefined) return undefined;
+  // A folder has a description, and is reported as the wrong content.
+  if (file.unreadable === undefined || file.damage !== undefined) return undefined;
   // Only a command runs as the user who runs this check.
   const isOwn = test.config.program.reload === 'rerun';
   return {
@@ -145,7 +148,7 @@ export const checkKey: Check = (test, probe) => {
   const { certificate, key } = test.files;
   const { config } = test;
   const { name } = config.program;
-  if (!usesFiles(test, probe) || (certificate ?? key) === undefined) return 'skipped';
+  if (!usesFiles(test, probe) || (certificate ?? key) === undefined) return 'irrelevant';
   if (certificate === undefined || key === undefined)
     return {
       id: 'key-pair-incomplete',

@@ -16,6 +16,7 @@ import {
   type Failure,
   fixServer,
   formatMoment,
+  isSecure,
   isUnread,
   type Remedy,
   shortenName,
@@ -46,6 +47,7 @@ const CHAIN_CAUSES: Partial<Record<VerifyCode, string>> = {
 };
 
 export const checkChain: Check = (test, probe) => {
+  if (!isSecure(probe) || !test.config.verifies) return 'irrelevant';
   if (!isVerified(test, probe) || isUnread(test.config, 'ca')) return 'skipped';
   const { name } = test.config.program;
   const roots = getRoots(test, probe);
@@ -222,7 +224,8 @@ export const checkName: Check = (test, probe) => {
   const { program, serverName } = test.config;
   const { name } = probe.endpoint;
   const [leaf] = probe.port.chain;
-  if (name === undefined || leaf === undefined || !isVerified(test, probe)) return 'skipped';
+  if (name === undefined || !isSecure(probe) || !test.config.verifies) return 'irrelevant';
+  if (leaf === undefined) return 'skipped';
   if (isValidForHost(leaf, name)) return undefined;
   const isCommonName = leaf.dnsNames.length === 0 && isCommonNameMatch(leaf.commonName ?? '', name);
   if (program.limits.acceptsCommonName && isCommonName) return undefined;

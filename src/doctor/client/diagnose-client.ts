@@ -29,12 +29,15 @@ const CHECKS: readonly { id: string; title: string; run: Check }[] = [
 interface Outcome {
   test: ClientTest;
   probe: Probe;
+  /** Ids of checks. */
   passed: string[];
+  irrelevant: string[];
   failure?: Failure & { check: string };
 }
 
 function runChecks(test: ClientTest, probe: Probe): Outcome {
   const passed: string[] = [];
+  const irrelevant: string[] = [];
   const { config } = test;
   // The name of an unknown program also stands in the middle of sentences.
   const program = config.program.id === 'other' ? { ...config.program, name: t`the client` } : config.program;
@@ -42,9 +45,10 @@ function runChecks(test: ClientTest, probe: Probe): Outcome {
   for (const { id, run } of CHECKS) {
     const result = run(named, probe);
     if (result === undefined) passed.push(id);
-    else if (result !== 'skipped') return { test: named, probe, passed, failure: { ...result, check: id } };
+    else if (result === 'irrelevant') irrelevant.push(id);
+    else if (result !== 'skipped') return { test: named, probe, passed, irrelevant, failure: { ...result, check: id } };
   }
-  return { test, probe, passed };
+  return { test, probe, passed, irrelevant };
 }
 
 export const listFailures = (test: ClientTest): { probe: Probe; id: string }[] =>
@@ -89,18 +93,19 @@ function createFinding(group: readonly Required<Outcome>[], causes: readonly Cau
   const isChanged = !isOnServer && (edits.length > 0 || fix.commands !== undefined);
   const needsRestart = isChanged && config.program.reload === 'restart';
   const words = needsRestart && !service ? `${fix.words} ${t`Then restart ${config.program.name}.`}` : fix.words;
+  const source = {
+    ...(host && { host }),
+    ...(file && { file: cleanLine(file) }),
+    ...(setting && { text: cleanLine(setting.text) }),
+    ...(setting?.line && { line: setting.line }),
+  };
   return [
     {
       id: failure.id,
       title: toSentence(failure.title),
       certainty: failure.certainty ?? 'proved',
       hosts: isOnServer ? unique(group.map(({ probe }) => formatAddress(probe))) : [''],
-      source: {
-        ...(host && { host }),
-        ...(file && { file: cleanLine(file) }),
-        ...(setting && { text: cleanLine(setting.text) }),
-        ...(setting?.line && { line: setting.line }),
-      },
+      ...((setting || !isOnServer) && { source }),
       evidence: unique(group.map((each) => toSentence(each.failure.fact))),
       explanation: causes.find(({ id }) => id === failure.id)?.explanation ?? '',
       fix: {
@@ -120,7 +125,8 @@ function mergeEdits(group: readonly Required<Outcome>[]): Edit[] {
   const edits = group.flatMap(
     ({ test, failure: { fix } }) => fix.edits ?? (fix.change ? test.config.edit(fix.change) : []),
   );
-  return [...new Map(edits.map((edit) => [`${edit.line} ${edit.old ?? `+${edit.text}`}`, edit])).values()];
+  const changes = edits.filter(({ old, text }) => old !== text);
+  return [...new Map(changes.map((edit) => [`${edit.line} ${edit.old ?? `+${edit.text}`}`, edit])).values()];
 }
 
 function summarize({ config, host, file }: ClientTest, outcomes: readonly Outcome[]): ClientSummary {
@@ -145,6 +151,8 @@ function summarize({ config, host, file }: ClientTest, outcomes: readonly Outcom
       (a, b) => a.line - b.line,
     ),
     assumptions: assumptions.map(cleanLine),
-    checks: CHECKS.map(({ id, title }) => ({ id, title, state: getState(id) })),
+    checks: CHECKS.filter(({ id }) => outcomes.some(({ irrelevant }) => !irrelevant.includes(id))).map(
+      ({ id, title }) => ({ id, title, state: getState(id) }),
+    ),
   };
 }

@@ -30,8 +30,8 @@ export interface Failure {
   fix: Remedy;
 }
 
-/** @returns undefined if it passes; 'skipped' if it does not apply or could not be made */
-export type Check = (test: ClientTest, probe: Probe) => Failure | 'skipped' | undefined;
+/** @returns undefined if it passes; 'skipped' if it could not be made; 'irrelevant' if it does not apply to this client */
+export type Check = (test: ClientTest, probe: Probe) => Failure | 'skipped' | 'irrelevant' | undefined;
 
 export const ROLE_NAMES: Readonly<Record<ClientFileRole, string>> = {
   ca: t`CA file`,

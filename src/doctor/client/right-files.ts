@@ -16,7 +16,10 @@ export const isTrusted = (test: ClientTest, probe: Probe, roots = '', more = '')
   roots !== '' && !listChainProblems(test, probe, roots, more).some(({ code }) => code === 'unknown-authority');
 
 const listUsable = ({ files, nearby }: ClientTest): ClientFileEvidence[] =>
-  [...Object.values(files), ...nearby].filter(({ denied }) => denied === undefined);
+  [...Object.values(files), ...nearby]
+    .filter(({ denied }) => denied === undefined)
+    // A file with one purpose is a better choice than a bundle.
+    .toSorted((a, b) => (a.blocks?.length ?? 0) - (b.blocks?.length ?? 0));
 
 /** Files with nothing but CA certificates, those with a root first. */
 export function listCaFiles(test: ClientTest): ClientFileEvidence[] {
@@ -55,25 +58,32 @@ export function findKeyFile(test: ClientTest, { certificates }: ClientFileEviden
 export const isAcceptable = ({ certificates }: ClientFileEvidence, { port: { acceptableCas = [] } }: Probe): boolean =>
   acceptableCas.length === 0 || certificates.some(({ issuer }) => acceptableCas.includes(issuer));
 
+/** The name of its issuer is in the client's CA file, but with another key. */
+export function isOfNamesake({ files, now }: ClientTest, { text: leaf }: ClientFileEvidence): boolean {
+  const roots = files.ca?.certificates.length ? files.ca.text : undefined;
+  const result = leaf && roots ? verifyLikeGo({ leaf, roots, purpose: 'client', now }) : undefined;
+  return result?.ok === false && result.problems.some(({ code }) => code === 'bad-signature');
+}
+
+function isFitForClient(test: ClientTest, probe: Probe, file: ClientFileEvidence): boolean {
+  const [leaf] = file.certificates;
+  if (leaf === undefined || leaf.isCa || probe.port.asksCertificate !== true) return false;
+  // A member's own certificate would work, but must not be shared with a client.
+  const isOfServer = hasUsage(leaf, 'serverAuth') && leaf.dnsNames.length + leaf.ipAddresses.length > 0;
+  const isValid = hasUsage(leaf, 'clientAuth') && getValidity(leaf, test.now) === 'valid';
+  return !isOfServer && isValid && isAcceptable(file, probe) && !isOfNamesake(test, file);
+}
+
 export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous = false } = {}): Remedy {
-  const [pair] = test.nearby.flatMap((file) => {
+  const own = test.files.certificate?.certificates[0]?.fingerprint;
+  const [pair] = listUsable(test).flatMap((file) => {
     const [leaf] = file.certificates;
-    const isFit =
-      leaf !== undefined &&
-      leaf.fingerprint !== test.files.certificate?.certificates[0]?.fingerprint &&
-      file.denied === undefined &&
-      !leaf.isCa &&
-      // A member's own certificate would work, but must not be shared with a client.
-      !leaf.extendedKeyUsage?.includes('serverAuth') &&
-      hasUsage(leaf, 'clientAuth') &&
-      getValidity(leaf, test.now) === 'valid' &&
-      !(isAnonymous && leaf.commonName) &&
-      probe.port.asksCertificate === true &&
-      isAcceptable(file, probe);
-    const key = isFit ? findKeyFile(test, file) : undefined;
+    const isOther = leaf?.fingerprint !== own && !(isAnonymous && leaf?.commonName);
+    const key = isOther && isFitForClient(test, probe, file) ? findKeyFile(test, file) : undefined;
     // Some programs take the key from the certificate file, and have no setting for it.
-    const change = key && { certificate: file.path, key: key.path };
-    return change && test.config.edit(change).length > 0 ? [change] : [];
+    if (key === undefined || !test.config.program.limits.readsKeyBesideCertificate)
+      return key ? [{ certificate: file.path, key: key.path }] : [];
+    return file.key || key.path === `${file.path}.key` ? [{ certificate: file.path }] : [];
   });
   if (pair !== undefined) return { words: t`Use the valid client certificate in the same folder.`, change: pair };
   const ca = shortenName(probe.port.acceptableCas?.[0] ?? probe.port.chain.at(-1)?.issuer ?? 'etcd');
@@ -81,6 +91,7 @@ export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous
     ? t`Issue a client certificate without a Common Name from "${ca}".`
     : t`Issue a client certificate (clientAuth) from "${ca}".`;
   const certificate = choosePath(test, 'etcd-client.pem');
-  const isCombined = test.config.program.limits.readsKeyFromCertificate && test.config.key === undefined;
-  return { words, change: { certificate, ...(!isCombined && { key: choosePath(test, 'etcd-client-key.pem') }) } };
+  if (test.config.program.limits.readsKeyBesideCertificate)
+    return { words: `${words} ${t`Put it and its key into one file.`}`, change: { certificate } };
+  return { words, change: { certificate, key: choosePath(test, 'etcd-client-key.pem') } };
 }

@@ -72,7 +72,7 @@ export const CLIENTS: readonly Client[] = [
     program: {
       id: 'patroni',
       name: 'Patroni',
-      limits: { needsRoot: true, readsKeyFromCertificate: true },
+      limits: { needsRoot: true, completesChain: true, readsKeyFromCertificate: true },
       service: 'patroni',
       reload: 'restart',
     },

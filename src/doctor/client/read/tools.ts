@@ -65,7 +65,7 @@ export const TOOLS: Client[] = [
     program: {
       id: 'curl',
       name: 'curl',
-      limits: { acceptsCommonName: true, readsKeyFromCertificate: true },
+      limits: { acceptsCommonName: true, completesChain: true, readsKeyFromCertificate: true },
       reload: 'rerun',
     },
     paths: [],

@@ -22,7 +22,10 @@ export async function testClient({ host, config, file, cluster, signal }: Client
   const folder = file === undefined ? host.workingFolder : path.dirname(file);
   // A copy of the configuration somewhere else is not what the service reads.
   const { service: serviceName } = config.program;
-  const service = serviceName && /^\/(?:etc|usr|opt)\//.test(file ?? '') ? await host.findService(serviceName, path.parse(file ?? '').name) : undefined;
+  const service =
+    serviceName && /^\/(?:etc|usr|opt)\//.test(file ?? '')
+      ? await host.findService(serviceName, path.parse(file ?? '').name)
+      : undefined;
   // The working directory of a script or service is not known; that of its file is the usual one.
   const listPlaces = ({ path: given, base }: ClientFile): string[] =>
     unique([...(base === 'cwd' ? [host.workingFolder] : []), folder].map((each) => path.resolve(each, given)));
