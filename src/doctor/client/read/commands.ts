@@ -126,7 +126,7 @@ export function readRequest(section: Section, words: Word[]): Section | undefine
     // The check sends a GET, so only paths that answer one are kept.
     rules: isGateway
       ? { api: 'gateway' }
-      : { path: /^\/(?:health|metrics|livez|readyz)\b/.test(path) ? path : '/version' },
+      : { path: /^\/(?:health|metrics|livez|readyz|v2\/keys)\b/.test(path) ? path : '/version' },
     label: isGateway || path.startsWith('/v2/keys') ? 'etcd' : '',
   };
 }

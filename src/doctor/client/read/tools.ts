@@ -122,7 +122,7 @@ export const TOOLS: Client[] = [
     ...library(
       'etcd3gw',
       'etcd3gw',
-      { needsRoot: true },
+      { needsRoot: true, completesChain: true },
       guessed({
         marker: /\betcd3gw\b|\bEtcd3Client\([^)]{0,999}protocol/,
         names: { ...PYTHON_NAMES, scheme: 'protocol' },
@@ -135,7 +135,7 @@ export const TOOLS: Client[] = [
     ...library(
       'node-etcd3',
       'etcd3 for Node.js',
-      OPENSSL,
+      { ...OPENSSL, completesChain: true },
       guessed({
         marker: /\bnew Etcd3\(/,
         names: { ca: 'rootCertificate', certificate: 'certChain', key: 'privateKey' },
