@@ -143,7 +143,7 @@ describe('reading a client’s settings', () => {
       2,
       'service discovery',
     ],
-    ['an unset variable', 'etcdctl --endpoints=$ENDPOINTS get a', 1, '$ENDPOINTS'],
+    ['an unset variable', 'etcdctl --endpoints=$ENDPOINTS get a', 1, 'value of ENDPOINTS'],
   ])('explains why it cannot check %s', (_, text, line, words) => {
     expect(readClientText(text)).toEqual({ configs: [], problem: { line, message: expect.stringContaining(words) } });
   });

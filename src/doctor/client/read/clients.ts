@@ -28,7 +28,7 @@ const patroniSettings = (section: string): Rules['settings'] =>
     },
     (name) => [`${section}.${name}`, toVariable(`patroni.${section}.${name}`)],
   );
-const PATRONI = /^\s*["']?(?:etcd3|etcd)["']?:/m;
+const PATRONI = /^[ \t]*["']?(?:etcd3|etcd)["']?:/m;
 const PATRONI_V2: Partial<Rules> = {
   api: 'http',
   path: '/v2/machines',
@@ -36,6 +36,7 @@ const PATRONI_V2: Partial<Rules> = {
   misplaced: /^etcd\.|^PATRONI_ETCD_/,
 };
 
+const APISIX_CA = 'apisix.ssl.ssl_trusted_certificate';
 const apisixSettings = (etcd: string): Rules['settings'] => ({
   ...spell(
     {
@@ -48,8 +49,27 @@ const apisixSettings = (etcd: string): Rules['settings'] => ({
     },
     (name) => [`${etcd}.${name}`],
   ),
-  ca: ['apisix.ssl.ssl_trusted_certificate'],
+  ca: [APISIX_CA],
+  caData: ['CA files'],
 });
+
+/** APISIX takes a list of CA files, in which "system" stands for the system's. */
+const splitCaFiles =
+  (format: Format): Format =>
+  (source) =>
+    format(source).map((section) => ({
+      ...section,
+      fields: section.fields.map((field) => {
+        const [value] = field.values;
+        if (field.key !== APISIX_CA || value === undefined) return field;
+        const [text = '', ...others] = value.text
+          .split(',')
+          .map((path) => path.trim())
+          .filter((path) => path !== 'system');
+        const write = (path: string) => value.write(value.text.includes('system') ? `system, ${path}` : path);
+        return others.length > 0 ? { ...field, key: 'CA files' } : { ...field, values: [{ ...value, text, write }] };
+      }),
+    }));
 
 /** A job that rewrites its addresses, such as a blackbox probe, does not dial its targets. */
 function readScrapeJob(job: YamlNode) {
@@ -86,9 +106,10 @@ export const CLIENTS: readonly Client[] = [
         PATRONI_V2,
         yamlMaps(
           PATRONI,
-          (map) =>
+          (map, { fileName = '' }) =>
             has(map, 'etcd') &&
-            (has(map, 'scope', 'restapi', 'postgresql.data_dir') ||
+            (/patroni/.test(fileName) ||
+              has(map, 'scope', 'restapi', 'postgresql.data_dir') ||
               (has(map, 'etcd.hosts', 'etcd.host') && has(map, 'etcd.cacert'))),
         ),
       ),
@@ -97,12 +118,12 @@ export const CLIENTS: readonly Client[] = [
     ],
     api: 'gateway',
     settings: patroniSettings('etcd3'),
-    misplaced: /^etcd3\.|^PATRONI_ETCD3_/,
+    misplaced: /^etcd3\.|^PATRONI_ETCD3_|^(?:protocol|cacert|cert|key)$/,
   },
   {
     program: { id: 'kube-apiserver', name: 'kube-apiserver', limits: {}, service: 'kube-apiserver', reload: 'restart' },
     paths: ['/etc/kubernetes/manifests/kube-apiserver.yaml', '/etc/systemd/system/kube-apiserver.service'],
-    marker: /^\s*- +["']?--etcd-servers/m,
+    marker: /^[ \t]*- +["']?--etcd-servers/m,
     formats: [commandLines(/--etcd-servers/, { word: /^--etcd-servers(?:=|$)/ })],
     ...GO,
     settings: {
@@ -205,7 +226,7 @@ export const CLIENTS: readonly Client[] = [
             has(map, 'etcd.host', 'etcd.tls') && (has(map, 'apisix') || getText(map, 'etcd.prefix') === '/apisix'),
         ),
       ),
-    ],
+    ].map(splitCaFiles),
     api: 'gateway',
     defaultEndpoint: 'http://127.0.0.1:2379',
     settings: apisixSettings('deployment.etcd'),
@@ -214,16 +235,16 @@ export const CLIENTS: readonly Client[] = [
   {
     program: { id: 'cilium', name: 'Cilium', limits: {}, reload: 'restart' },
     paths: ['/var/lib/etcd-config/etcd.config', '/etc/cilium/etcd.config'],
-    marker: /^\s*etcd-config:|^trusted-ca-file:/m,
+    marker: /^[ \t]*etcd-config:|^trusted-ca-file:/m,
     formats: [
-      (source) => {
-        const isNamed = /cilium|etcd-config|etcd\.config/.test(`${source.fileName} ${source.text}`);
-        return yamlMaps(
-          /endpoints"?:/,
-          (map) =>
-            map.key === '' && has(map, 'endpoints') && (isNamed || has(map, 'trusted-ca-file', 'cert-file', 'ca-file')),
-        )(source);
-      },
+      yamlMaps(
+        /endpoints"?:/,
+        (map, { fileName, text }) =>
+          map.key === '' &&
+          has(map, 'endpoints') &&
+          (has(map, 'trusted-ca-file', 'cert-file', 'ca-file') ||
+            /cilium|etcd[-.]config/.test(`${fileName} ${text.slice(0, 9999)}`)),
+      ),
     ],
     api: 'grpc',
     usesTls: ({ scheme }) => scheme !== 'http',

@@ -1,17 +1,27 @@
 /** Formats for programs that are configured with flags and variables. */
-import { quote } from '../../../base/quote.ts';
-import { addVariables, type Command, readAssignments, readCommands, splitAssignment, type Word } from './shell.ts';
+
+import { t } from '../../../base/language.ts';
+import { quote, quoteUnitWord } from '../../../base/quote.ts';
+import { ETCD_SERVER } from './guess.ts';
+import { readCommands } from './manifests.ts';
+import { type Command, readAssignments, splitAssignment, type Word } from './shell.ts';
 import {
   type Field,
   type Format,
   findField,
   findText,
+  getLead,
+  getLineSpan,
   isPlainWord,
+  MAX_CONNECTIONS,
   type Mount,
+  type Pair,
   type Section,
   type Source,
+  type Splice,
   slice,
 } from './source.ts';
+import { yamlMaps } from './yaml.ts';
 
 const CONTAINER_TOOL = /^(?:docker|podman|nerdctl|kubectl|crictl|oc)$/;
 
@@ -65,10 +75,29 @@ function toSection(source: Source, command: Command, program: Program): Section 
     program.prefix === undefined || isSudo || isInContainer
       ? []
       : [...(isFlag || command.container ? [] : readEnvironment(source, program.prefix)), ...command.variables];
+  // Flags are often spread over several variables.
+  const isFragment = ({ words }: Command) => isFlag && words[0]?.text.startsWith('--') && !words[0].isItem;
+  const siblings = isFragment(command) ? readCommands(source).commands.filter(isFragment).slice(0, 50) : [];
+  const unknown = words.find(
+    ({ text }, at) =>
+      /^\$\{?[A-Za-z][\w[@\]]*\}?$/.test(text) &&
+      !/^-[^=]*$/.test(words[at - 1]?.text ?? '') &&
+      /opt|arg|flag|tls|ssl|cert|auth|etcd/i.test(text),
+  );
   const section: Section = {
     start: anchor.start,
+    elsewhere: unknown
+      ? { ...unknown, key: '', name: unknown.text, values: [] }
+      : program.prefix && !isSudo
+        ? command.sourced
+        : undefined,
     style: 'flag',
-    fields: [...inherited, ...readAssignments(source, before), ...readFlags(source, words, program.switches ?? /^$/)],
+    fields: [
+      ...siblings.flatMap((each) => readFlags(source, each.words, /^$/)).filter(({ key }) => !program.word.test(key)),
+      ...inherited,
+      ...readAssignments(source, before),
+      ...readFlags(source, words, program.switches ?? /^$/),
+    ],
     container: isInContainer ? { mounts: readVolumes(source, before) } : command.container,
     add: (settings) => {
       // curl does not accept `=`.
@@ -91,21 +120,60 @@ export const commandLines =
   (marker: RegExp, program: Program): Format =>
   (source) => {
     if (!marker.test(source.text)) return [];
-    const sections = readCommands(source).commands.flatMap((command) => toSection(source, command, program) ?? []);
+    const commands = readCommands(source).commands.filter(({ words }) =>
+      words.some(({ text }) => program.word.test(text)),
+    );
+    const sections = commands.slice(0, MAX_CONNECTIONS).flatMap((command) => toSection(source, command, program) ?? []);
     // Flags in a variable are found where it is set, and again where it is used.
     return [...new Map(sections.map((section) => [section.start, section])).values()];
   };
 
-/** An environment file, `export` lines, or the `Environment=` lines of a unit. */
+/** New variables go beside an existing one, in its style. */
+function addVariables(source: Source, beside: Field, settings: Pair[]): Splice[] {
+  const line = getLineSpan(source, beside.end);
+  const lead = getLead(source, beside.start);
+  const write = ([key, value]: Pair) =>
+    /^(?:Environment=|\s*- )/.test(lead) ? quoteUnitWord(`${key}=${value}`) : `${key}=${quote(value)}`;
+  const prefix = /^\s*(?:export |ENV |Environment=|- )?/.exec(lead)?.[0] ?? '';
+  if (/^\s*(?:#.*)?$/.test(slice(source, { start: beside.end, end: line.end })) && (prefix === lead || prefix.trim()))
+    return [{ after: beside.end, text: settings.map((pair) => prefix + write(pair)).join('\n') }];
+  const flag = /(?:-e|--env) +$/.exec(lead.slice(-20))?.[0] ?? '';
+  const text = settings.map((pair) => `${write(pair)} ${flag}`).join('');
+  return [
+    {
+      start: beside.start,
+      end: beside.start,
+      text,
+      context: { start: beside.start, end: beside.start + beside.key.length },
+    },
+  ];
+}
+
+/** An environment file, `export` lines, a unit, assignments before a command, or a Compose service. */
 export const variables =
   (prefix: string, refine: Program['refine'] = (section) => section): Format =>
   (source) => {
     if (!source.text.includes(prefix)) return [];
-    const fields = readCommands(source).variables.filter(({ key }) => key.startsWith(prefix));
+    const isOwn = ({ key }: Field) => key.startsWith(prefix);
+    const { commands, variables: set } = readCommands(source);
+    const words = commands.flatMap((command) => command.words);
+    const fields = [...set, ...readAssignments(source, words)].filter(isOwn);
     const last = fields.at(-1);
-    if (last === undefined) return [];
-    const add: Section['add'] = (settings) => addVariables(source, last, settings);
-    return [refine({ start: last.start, style: 'variable', fields, add }, [], source) ?? []].flat();
+    const isInContainer =
+      /^[ \t]+environment:/m.test(source.text) || words.some(({ text }) => CONTAINER_TOOL.test(text));
+    const container = isInContainer ? { mounts: readVolumes(source, words) } : undefined;
+    const sections: Section[] = last
+      ? [
+          {
+            start: last.start,
+            style: 'variable',
+            fields,
+            container,
+            add: (settings) => addVariables(source, last, settings),
+          },
+        ]
+      : yamlMaps(/:/, ({ children }) => children.some(isOwn) && { style: 'variable', container })(source);
+    return sections.flatMap((section) => refine(section, [], source) ?? []);
   };
 
 /** Flags of curl and wget whose value can look like an address. */
@@ -126,8 +194,8 @@ export function readRequest(section: Section, words: Word[]): Section | undefine
     // The check sends a GET, so only paths that answer one are kept.
     rules: isGateway
       ? { api: 'gateway' }
-      : { path: /^\/(?:health|metrics|livez|readyz|v2\/keys)\b/.test(path) ? path : '/version' },
-    label: isGateway || path.startsWith('/v2/keys') ? 'etcd' : '',
+      : { path: /^\/(?:(?:health|metrics|livez|readyz)\b.*|v2\/keys)/.exec(path)?.[0] ?? '/version' },
+    label: isGateway || path.startsWith('/v2/keys') || /:2379\b/.test(targets[0]?.text ?? '') ? 'etcd' : '',
   };
 }
 
@@ -155,7 +223,8 @@ export function readCurl(section: Section, words: Word[], source: Source): Secti
   });
   const resolved = new Map<string, string>();
   for (const { key, values } of fields) {
-    const [, name, address] = (key === '--resolve' && /^\+?([^:]+:\d+):([^,]+)/.exec(values[0]?.text ?? '')) || [];
+    const [, name, address] =
+      (key === '--resolve' && /^\+?([^:]+:\d+):([\d.]+|\[[\da-f:]+\])(?:,|$)/.exec(values[0]?.text ?? '')) || [];
     if (name && address) resolved.set(name, address);
   }
   return readRequest({ ...section, fields, resolved }, words);
@@ -173,7 +242,9 @@ export const readEtcdctl =
     const hasSettings = section.fields.some(
       ({ key, start }) => start >= 0 && /^(?:--|ETCDCTL_)(?:endpoint|peers|ca|cert|key)/i.test(key),
     );
-    if (!hasSettings && (source.knownOnly || section.style === 'variable' || (words.length > 0 && !subcommand)))
+    const isOffline = subcommand?.text === 'snapshot' && !words.some(({ text }) => text === 'save');
+    // etcd's own unit may run a bare etcdctl.
+    if (isOffline || (!hasSettings && (!subcommand || source.knownOnly || ETCD_SERVER.test(source.text))))
       return undefined;
     const api = findText(section, ['ETCDCTL_API']);
     const isV2 = api === '2' || (api === undefined && V2_COMMAND.test(subcommand?.text ?? ''));
@@ -186,5 +257,9 @@ export const readEtcdctl =
       ]),
     );
     const fields = section.fields.filter(({ key }) => hasTls || !/skip.tls/i.test(key));
-    return { ...section, fields, ...(isV2 && v2 && { rules: v2 }) };
+    const isUnknown = section.elsewhere && !fields.some(({ key }) => /endpoint|peers/i.test(key));
+    const obstacle = isUnknown
+      ? t`The endpoints come from a variable or another file. Check the file that sets them.`
+      : undefined;
+    return { ...section, fields, obstacle, ...(isV2 && v2 && { rules: v2 }) };
   };

@@ -2,7 +2,7 @@
 import { t } from '../../../base/language.ts';
 import type { ClientConfig, ClientFile, ClientProgram, ClientSetting } from '../types.ts';
 import { type Address, changeAddresses, formatAddress, listAddresses } from './addresses.ts';
-import { type Connection, chooseKey, FILE_ROLES, followMounts, isInline, join, planChange, setValues } from './edit.ts';
+import { type Connection, chooseKey, FILE_ROLES, followMounts, join, planChange, setValues } from './edit.ts';
 import { guessRole } from './roles.ts';
 import {
   type Field,
@@ -10,6 +10,7 @@ import {
   findText,
   getLine,
   getLineSpan,
+  isInline,
   type Rules,
   type Scheme,
   type Section,
@@ -29,7 +30,7 @@ function toSetting(source: Source, field: Field, value: Value | undefined, shown
   const isOneLine = field.start >= getLineSpan(source, at).start && field.end <= getLineSpan(source, at).end;
   const raw = at < 0 || !isOneLine ? '' : slice(source, field);
   // URLs can carry a password or a token.
-  const isSafe = raw !== '' && shown !== '' && raw.length < 999 && !/[@?]/.test(raw);
+  const isSafe = raw !== '' && shown !== '' && raw.length < 999 && !/[@?]|passw|credentials /i.test(raw);
   const separator = field.name.startsWith('-') || at < 0 ? '=' : ': ';
   return {
     name: field.name,
@@ -81,7 +82,9 @@ function readFiles(
     const file: ClientFile = { ...toSetting(source, field, value), path: onHost ?? value.text, base: base ?? 'cwd' };
     files[role] = section.container && onHost === undefined ? { ...file, isInContainer: true } : file;
   }
-  return files;
+  const { elsewhere } = section;
+  if (elsewhere === undefined || Object.keys(files).length > 0) return files;
+  return { unread: FILE_ROLES.map((role) => ({ role, setting: toSetting(source, elsewhere, undefined) })) };
 }
 
 /** Settings that look like one that is missing, and URLs where only hosts are allowed. */
@@ -156,7 +159,7 @@ function selectEtcd(targets: Connection['targets'], label = ''): Connection['tar
   const byPort = targets.filter(({ endpoint }) => ETCD_PORT.test(endpoint.url));
   if (byPort.length > 0) return byPort;
   // Exporters often run on etcd's hosts, in a job that is named after them.
-  return targets.filter(({ endpoint: { url } }) => /etcd/i.test(label + url) && !/:(?:9[01]\d\d|10250)$/.test(url));
+  return targets.filter(({ endpoint: { url } }) => /etcd/i.test(label) && !/:(?:9[01]\d\d|10250)$/.test(url));
 }
 
 export interface Candidate {

@@ -7,6 +7,7 @@ import { type Address, type AddressChange, changeAddresses, formatAddress, repla
 import {
   type FileRole,
   findField,
+  isInline,
   type Mount,
   type Pair,
   type Rules,
@@ -72,9 +73,6 @@ export function setValues(
     rewritten.length > 0 ? section.rewrite?.write(rewritten) : [],
   ]);
 }
-
-/** PEM or Base64 in place of a path. */
-export const isInline = (text: string): boolean => /-----BEGIN|\n|^data:|^LS0t|^[\w+/=]{200}/.test(text);
 
 export const join = (parts: (Splice[] | undefined)[]): Splice[] | undefined =>
   parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);

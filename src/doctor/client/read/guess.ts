@@ -1,109 +1,18 @@
 /** Reads any other format, source code included: finds values by their shape, and their roles by the names before them. */
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
+import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PAIR, PATH } from './literals.ts';
 import { guessRole, splitName } from './roles.ts';
 import {
   type Field,
   type FileRole,
   type Format,
   getLine,
-  isPlainWord,
-  parseOnce,
   type Rules,
   type Section,
   type Source,
   type Splice,
 } from './source.ts';
-
-/** A value with the name before it, and the names of the blocks around it. */
-interface Literal extends Field {
-  text: string;
-  /** The names between the previous value and this one. */
-  names: string[];
-  /** Lowercase words of the enclosing blocks. */
-  scope: string;
-}
-
-const TOKEN =
-  /(?<!\S)(?:#|\/\/|;|\/?\*\s).*|(["'`])((?:(?!\1)[^\n]){0,999})\1|(?:\w{1,9}:\/\/)?(?:\[[\da-f:]{2,45}\]|[\w@%+$~./\\-]|:(?=[\w/]{0,99}@|\d)){1,999}/gi;
-const ADDRESS = /^(?:https?:\/\/\S|(?:\[[\da-f:]+\]|[\w.-]+):\d{2,5}(?:$|[,;]))/i;
-const CERTIFICATE_FILE = /\.(?:pem|crt|cer|cert|key|pk8|p8)$/i;
-const PATH = /^(?:\.{0,2}|~|\$\{?\w+\}?)\/[\w.-]+\/[\w./ -]+$/;
-/** Names whose value has no shape of its own. */
-const WORD_SETTING =
-  /(?:^| )(?:hosts?|hostname|port|scheme|protocol|server ?name|authority|sni|user|username|enabled?|ssl|tls|insecure|verify)$/;
-/** Calls and constructors between a setting's name and its value. */
-const WRAPPER =
-  /^(?:new|File|FileInputStream|Paths?\.(?:get|of)|(?:\w+\.)?(?:readFileSync|[Rr]eadFile|open)|string|String|require|fs|value|-)$/;
-
-const listLiterals = parseOnce((source): Literal[] => {
-  const literals: Literal[] = [];
-  const blocks: { indent: number; names: string[] }[] = [];
-  let header = '';
-  for (const [index, offset] of source.lineStarts.entries()) {
-    const row = source.text.slice(offset, source.lineStarts[index + 1]);
-    if (/^\s*(?:$|#|\/\/|;)/.test(row.slice(0, 200))) continue;
-    header = /^\s{0,99}\[+([\w. "-]+)\]+\s*$/.exec(row)?.[1] ?? header;
-    const indent = /^[\s-]*?(?=--|[^\s-]|$)/.exec(row)?.[0].length ?? 0;
-    // In the `env` of a pod, the name is on the line above the value.
-    const above = /^\s{0,99}value:/.test(row) ? blocks.at(-1)?.names.slice(-1) : undefined;
-    while ((blocks.at(-1)?.indent ?? -1) >= indent || blocks.length > 20) blocks.pop();
-    const scope = splitName([header, ...blocks.flatMap(({ names }) => names)].join(' '));
-    let names: (string & {})[] = above ?? [];
-    let [start, isFirst] = [offset + indent, true];
-    const head: string[] = [];
-    for (const { 0: token, 1: mark, 2: quoted, index: at } of row.matchAll(TOKEN)) {
-      if (mark === undefined && /^(?:#|\/\/|;|\/?\*\s)/.test(token)) break;
-      const text = quoted ?? token;
-      const end = offset + at + token.length;
-      const isName = /^\s?[:=(](?!\/)/.test(source.text.slice(end, end + 3));
-      const isWord =
-        WORD_SETTING.test(splitName(names.at(-1) ?? '')) && /^[\w.:-]+$/.test(text) && !text.startsWith('-');
-      if (!isName && (ADDRESS.test(text) || CERTIFICATE_FILE.test(text) || PATH.test(text) || isWord)) {
-        // Further items of a list have the name of the first.
-        const own = names.length > 0 ? names : isFirst ? (blocks.at(-1)?.names ?? []) : (literals.at(-1)?.names ?? []);
-        const write = (next: string) =>
-          mark
-            ? mark + next.replace(/[\\"'`]/g, (c) => (c === '\\' || c === mark ? `\\${c}` : c)) + mark
-            : isPlainWord(next)
-              ? next
-              : JSON.stringify(next);
-        const value = { start: offset + at, end, text, write };
-        const name = own.at(-1) ?? '';
-        const isNear =
-          names.length > 0 && /^["']?[\w.-]+["']?[\s:=]*$/.test(source.text.slice(start, value.start).slice(0, 200));
-        literals.push({
-          key: '',
-          name,
-          start: isNear ? start : value.start,
-          end,
-          values: [value],
-          text,
-          names: own,
-          scope,
-        });
-        [names, isFirst] = [[], false];
-      } else if (
-        !WRAPPER.test(text) &&
-        /^[\w$.-]{1,80}$/.test(text) &&
-        (isName || mark === undefined || /[{[]\s*$/.test(row.slice(-9)))
-      ) {
-        // A bare word after a name is its value, which may be a secret.
-        const isValue =
-          !isName &&
-          !text.startsWith('-') &&
-          names.length > 0 &&
-          !/[{[(]\s*$/.test(row.slice(-9)) &&
-          names[0] !== 'name';
-        if (isValue && !/^(?:export|ENV|const|let|var)$/.test(names.at(-1) ?? '')) continue;
-        [names, start] = [[...names.slice(-2), text], offset + at];
-        if (head.length < 4) head.push(text);
-      }
-    }
-    blocks.push({ indent, names: head });
-  }
-  return literals;
-});
 
 const describe = (literal: Literal): string => `${literal.scope} ${splitName(literal.name)}`;
 const isAboutEtcd = (literal: Literal): boolean => describe(literal).includes('etcd');
@@ -147,14 +56,11 @@ function listRelated(literals: Literal[], endpoint: Literal, isCode: boolean): L
   );
 }
 
-/** Calls that take the certificate and then the key. */
-const PAIR = /keyManager|KeyPair|load_cert_chain|^cert$|from_pem/;
-
 function assignFiles(related: Literal[]): Map<FileRole, Literal> {
   const files = related.filter(
-    ({ text, name }) =>
+    ({ text, name, isOpaque }) =>
       !ADDRESS.test(text) &&
-      (CERTIFICATE_FILE.test(text) || (PATH.test(text) && /cert|\bca|file|path/.test(splitName(name)))),
+      (isOpaque || CERTIFICATE_FILE.test(text) || (PATH.test(text) && /cert|\bca|file|path/.test(splitName(name)))),
   );
   const roles = new Map<FileRole, Literal>();
   const byName = (file: Literal, index: number) => {
@@ -179,8 +85,9 @@ function assignFiles(related: Literal[]): Map<FileRole, Literal> {
 const OPTIONS: [keyof Rules['settings'], RegExp, RegExp][] = [
   ['port', /\bport$/, /^\d+$/],
   ['scheme', /\b(?:scheme|protocol)$/, /^https?$/],
-  ['serverName', /\b(?:server ?name|authority|sni|target name override)$/, /./],
+  ['serverName', /\b(?:server ?name|domain name|authority|sni|target name override)$/, /./],
   ['insecure', /\b(?:insecure|skip (?:tls )?verify)$/, /^true$/i],
+  ['verify', /\b(?<!skip |skip tls )verify$/, /^false$/i],
   ['login', /\buser(?:name)?$/, /./],
 ];
 
@@ -200,6 +107,8 @@ interface Library {
   marker: RegExp;
   /** Its own names for the files, which show that one is set even where its path is computed. */
   names: Partial<Record<FileRole | 'scheme', string>>;
+  /** Turns TLS on. Its groups are the setting's name and, if the files are set up elsewhere, a variable. */
+  tls?: RegExp;
   /** The call that takes these names as keyword arguments. */
   call?: RegExp;
 }
@@ -221,7 +130,8 @@ function addArguments(source: Source, { names, call }: Library, settings: [strin
   ];
 }
 
-const ETCD_SERVER = /(?:listen|advertise)[-_](?:client|peer)[-_]urls|initial[-_]cluster\b|ETCD_DATA_DIR/i;
+export const ETCD_SERVER =
+  /(?:listen|advertise)[-_](?:client|peer)[-_]urls|initial[-_]cluster\b|ETCD_DATA_DIR|grpc-proxy/i;
 
 /** Without a library, any program but etcd itself. */
 export const guessed =
@@ -233,9 +143,10 @@ export const guessed =
     const [first] = endpoints;
     if (first === undefined) return [];
     const related = listRelated(literals, first, library !== undefined);
-    const isOff = related.some(
-      (each) => /\b(?:ssl|tls)(?: enabled?)?$/.test(describe(each)) && /^(?:false|no|off)$/i.test(each.text),
+    const toggle = related.find(
+      (each) => /\b(?:ssl|tls)(?: enabled?)?$/.test(describe(each)) && /^(?:true|false)$/i.test(each.text),
     );
+    const isOff = toggle?.text.toLowerCase() === 'false';
     const files = isOff ? new Map<FileRole, Literal>() : assignFiles(related);
     const addressRole =
       ADDRESS.test(first.text) || (!related.some(({ name }) => /scheme|protocol/i.test(name)) && !library?.call)
@@ -243,40 +154,35 @@ export const guessed =
         : 'hosts';
     const fields: Field[] = [
       ...endpoints.map((each) => ({ ...each, key: addressRole })),
-      ...[...files].map(([key, file]) => ({ ...file, key })),
+      ...[...files].map(([key, file]) => ({ ...file, key: file.isOpaque ? `${key}Data` : key })),
     ];
     for (const [key, name, value] of OPTIONS) {
       const found = related.find((each) => name.test(splitName(each.name)) && value.test(each.text));
       if (found !== undefined) fields.push({ ...found, key });
     }
     for (const [role, name] of Object.entries(library?.names ?? {})) {
-      const use = new RegExp(`^[^#/\\n]{0,200}?\\b(?:${name})\\b(?!\\s*[=:]\\s*(?:None|null|nil|""|''))`, 'm').exec(
-        source.text,
-      );
+      const unset = `\\s{0,9}[=:]\\s{0,9}(?:None|null|nil|""|'')`;
+      const use = new RegExp(`^(?![ \\t]*(?:#|//)).{0,400}?\\b(?:${name})\\b(?!${unset})`, 'm').exec(source.text);
       const end = (use?.index ?? 0) + (use?.[0].length ?? 0);
       if (use) fields.push({ key: `${role}Data`, name: /\w+$/.exec(use[0])?.[0] ?? name, start: end, end, values: [] });
     }
-    const roles = [
-      addressRole,
-      'ca',
-      'certificate',
-      'key',
-      'caData',
-      'certificateData',
-      'keyData',
-      ...OPTIONS.map(([role]) => role),
-    ];
+    const tls = library?.tls?.exec(source.text);
+    const place = { name: tls?.[1] ?? '', start: tls?.index ?? 0, end: tls?.index ?? 0 };
+    if (tls) fields.push({ ...place, key: 'plain', values: [{ ...place, text: 'false', write: String }] });
+    const roles = [...fields.map(({ key }) => key), ...Object.keys(library?.names ?? {})];
+    const path = /\/(?:metrics|health|version|v3\/)/.exec(first.text.replace(/^\w+:\/\//, ''))?.[0];
     const section: Section = {
       start: first.start,
       style: 'key',
       fields,
+      elsewhere: tls?.[2] ? { ...place, key: '', values: [] } : undefined,
       add: (settings) => library && addArguments(source, library, settings),
       rules: {
-        settings: Object.fromEntries(
-          roles.filter((role) => role !== 'scheme' || !library || library.names.scheme).map((role) => [role, [role]]),
-        ),
+        settings: Object.fromEntries(roles.map((role) => [role, [role]])),
+        ...(path && (path === '/v3/' ? { api: 'gateway' } : { api: 'http', path })),
+        ...(toggle && !isOff && !library && { usesTls: ({ scheme }) => scheme !== 'http' }),
       },
-      container: /^kind: *\w+/m.test(source.text) ? { mounts: [] } : undefined,
+      container: /^kind: *(?:Pod|ConfigMap|Deployment|\w+Set|\w*Job)\b/m.test(source.text) ? { mounts: [] } : undefined,
       assumptions: [...files].flatMap(([role, file]) =>
         new RegExp(`(?:^|\\.)(?:${library?.names[role]})$`).test(file.name) ? [] : describeGuess(source, role, file),
       ),

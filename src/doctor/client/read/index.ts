@@ -6,14 +6,13 @@ import { CLIENTS, describeOtherClient } from './clients.ts';
 import { type Candidate, readConnection } from './connection.ts';
 import { join, planChange } from './edit.ts';
 import type { Client } from './row.ts';
-import { createSource, findField, getLine, type ReadOptions, type Source, toEdits } from './source.ts';
+import { createSource, findField, getLine, MAX_CONNECTIONS, type ReadOptions, type Source, toEdits } from './source.ts';
 import { readYaml } from './yaml.ts';
 
 export { CLIENTS } from './clients.ts';
 
 /** Far more than any configuration. */
-const MAX_CHARACTERS = 1 << 20;
-const MAX_CONNECTIONS = 500;
+const MAX_CHARACTERS = 512 * 1024;
 
 function readCandidates(source: Source, client: Client): Candidate[] {
   for (const format of client.formats) {
@@ -48,7 +47,7 @@ const isUsable = ({ config, connection }: Candidate): boolean =>
 
 function explainObstacle(source: Source, { connection: { section, rules } }: Candidate): ClientProblem {
   const field = findField(section, [...(rules.settings.urls ?? []), ...(rules.settings.hosts ?? [])]);
-  const variable = /\$\{?\w+\}?/.exec(field?.values.find(({ text }) => !text.includes('@'))?.text ?? '')?.[0];
+  const variable = /\$\{*(\w+)/.exec(field?.values.find(({ text }) => !text.includes('@'))?.text ?? '')?.[1];
   const message =
     section.obstacle ??
     (variable
@@ -84,12 +83,14 @@ export function readClientText(
   if (options.knownOnly) return { configs: [] };
   // The user says that this is a client of etcd, which may listen on any port.
   const usable = known.filter(isUsable);
-  const likely = usable.filter(
-    ({ config: { ca, certificate, program } }) =>
-      ca || certificate || (usable.length === 1 && program.reload === 'rerun'),
-  );
+  const likely = usable.filter(({ config: { ca, certificate, program, endpoints } }) => {
+    const [hasFiles, hasOwnPort] = [Boolean(ca ?? certificate), !/:(?:80|443)$/.test(endpoints[0]?.url ?? '')];
+    return program.reload === 'rerun' ? hasFiles || (hasOwnPort && usable.length === 1) : hasFiles && hasOwnPort;
+  });
   for (const { config } of likely) config.assumptions.push(t`Assumed that ${config.endpoints[0]?.url} is etcd.`);
   if (likely.length > 0) return { configs: mergeGroups(source, likely) };
+  // A guess would take the program's other connections for etcd.
+  if (known.some(({ config }) => config.program.service !== undefined)) return { configs: [] };
   const guess = read(true).find(isUsable) ?? readCandidates(source, describeOtherClient()).find(isUsable);
   return { configs: guess ? [guess.config] : [] };
 }

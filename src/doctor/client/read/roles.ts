@@ -11,7 +11,11 @@ export const splitName = (name: string): string =>
 
 /** The first match wins: "ca_cert" is a CA, and "cert_key" a key. */
 const ROLES: [FileRole, RegExp][] = [
-  ['ca', /\b(?:(?:etcd|tls|ssl|root)?ca(?:certs?|certificate|file|path|crt)?|trust\w*|root (?:cert\w*|cas?))\b/],
+  [
+    'ca',
+    /\b(?:(?:etcd|tls|ssl|root)?ca(?:certs?|certificate|file|path|crt)?|trust\w*|^verify$|root (?:cert\w*|cas?))\b/,
+  ],
+  ['certificate', /\bchain\b/],
   ['key', /\b(?:etcd|tls|ssl|priv|private|client)?key(?:file|path)?\b/],
   ['certificate', /\b(?:etcd|tls|ssl|client)?(?:cert|certificate|crt)(?:file|path)?\b/],
 ];

@@ -20,7 +20,7 @@ import {
 const TLS_ARGUMENTS = [[], ['CACERT'], ['CERT', 'KEY'], ['CERT', 'KEY', 'CACERT']];
 
 export const corefile: Format = (source) =>
-  (/^\s*etcd\b.*\{/m.test(source.text) ? readDirectives(source) : []).flatMap((block): Section | [] => {
+  (/^[ \t]*etcd\b.{0,999}\{/m.test(source.text) ? readDirectives(source) : []).flatMap((block): Section | [] => {
     // Other languages have blocks named "etcd", too.
     const isForeign = block.children.some((child) => /[=:]/.test(child.key) || getArguments(child)[0] === '=');
     if (block.key !== 'etcd' || block.open === undefined || isForeign || /^[=:]/.test(getArguments(block)[0] ?? ''))
@@ -51,7 +51,7 @@ export const corefile: Format = (source) =>
       fields: [...block.children, ...files],
       add: (settings) => add(settings.map(([key, value]) => `${key} ${value}`)),
       rewrite: { keys: ['CERT', 'KEY', 'CACERT'], write },
-      container: /^\s*Corefile: *\|/m.test(source.text) ? { mounts: [] } : undefined,
+      container: /^[ \t]*Corefile: *\|/m.test(source.text) ? { mounts: [] } : undefined,
       ...(tls && { rules: { usesTls: ({ scheme }) => scheme !== 'http' } }),
     };
   });
@@ -93,7 +93,7 @@ function readNginxPass(
   const isStream = !isGrpc && prefix === '';
   const inherited = blocks
     .flatMap(settingsOf)
-    .filter(({ key }) => key === 'listen' || key.startsWith(isGrpc ? 'grpc_' : 'proxy_'));
+    .filter(({ key }) => key === 'listen' || key === 'include' || key.startsWith(isGrpc ? 'grpc_' : 'proxy_'));
   // The table has the names of proxy_*; grpc_* has the same ones. $proxy_host is the default name.
   const fields: Field[] = inherited
     .filter((each) => getArguments(each)[0] !== '$proxy_host')
@@ -132,6 +132,7 @@ function readNginxPass(
     style: 'key',
     fields,
     label: address,
+    elsewhere: fields.find((each) => each.key === 'include' && /ssl|tls|cert|etcd/.test(getArguments(each)[0] ?? '')),
     add: (settings) => addDirectives(source, pass, settings.map(toRow)),
     obstacle: isStream && !isTls && !endsTls ? describePassThrough() : undefined,
     rules: {
@@ -149,7 +150,7 @@ export const nginxConfig: Format = (source) => {
   const all = /(?:proxy|grpc)_pass\s/.test(source.text) ? readDirectives(source) : [];
   const upstreams = new Map(all.filter(({ key }) => key === 'upstream').map((each) => [getArguments(each)[0], each]));
   const settings = groupBy(
-    all.filter(({ key }) => /^(?:(?:proxy|grpc)_ssl|listen$)/.test(key)),
+    all.filter(({ key }) => /^(?:(?:proxy|grpc)_ssl|listen$|include$)/.test(key)),
     ({ parent }) => parent,
   );
   return all.flatMap((each) =>
@@ -194,7 +195,7 @@ function readHaproxyServer(
 ): Section | [] {
   const address = server.values[1];
   // nginx has `server` lines, too, but without a name.
-  if (address === undefined || !/^[^=]*[:.][^=]*$/.test(address.text)) return [];
+  if (address === undefined || !/^[^=]+:\d+$|^[\d.]+$|^\$/.test(address.text)) return [];
   const section = { fields: options };
   const check = proxy.lines.findLast((line) =>
     /^(?:option httpchk|http-check send)/.test([line.key, ...getArguments(line)].join(' ')),
@@ -232,7 +233,7 @@ function readHaproxyServer(
 }
 
 export const haproxyConfig: Format = (source) => {
-  const all = /^\s*server\s+\S+\s+\S/m.test(source.text)
+  const all = /^[ \t]*server[ \t]+\S+[ \t]+\S/m.test(source.text)
     ? readDirectives(source).filter(({ parent }) => !parent?.parent)
     : [];
   const proxies: { head?: Directive; lines: Directive[] }[] = [{ lines: [] }];
@@ -267,7 +268,7 @@ export const haproxyConfig: Format = (source) => {
       return [section].flat().map((each) => ({
         ...each,
         group: own,
-        label: `${name} ${getArguments(line)[0]}`,
+        label: name ?? '',
         rules: { ...each.rules, verifies },
       }));
     });

@@ -1,13 +1,9 @@
-/** Commands and variables with positions: in shell text, environment files, systemd units and container manifests. */
+/** Commands and variables with positions, in shell text, environment files and systemd units. */
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { splitShellWords } from '../../../base/shell-words.ts';
 import {
   type Field,
-  getIndent,
-  getLead,
   getLineSpan,
-  type Mount,
-  parseOnce,
   type Section,
   type Source,
   type Span,
@@ -15,7 +11,6 @@ import {
   slice,
   type Value,
 } from './source.ts';
-import { addYaml, getChild, getText, readYaml, writeYaml, type YamlNode } from './yaml.ts';
 
 export interface Word extends Value {
   /** An item of a YAML list, which can only be quoted as a whole. */
@@ -27,33 +22,50 @@ export interface Command {
   /** Set by earlier lines, or by the container. */
   variables: Field[];
   container?: Section['container'];
+  /** The line that reads variables from another file. */
+  sourced?: Field | undefined;
   /** Inserts words at the position of another word. */
   insert(words: string[], anchor: Value, side: 'before' | 'after'): Splice[];
 }
 
+const CONTINUATION = /[\\`^][ \t]*\n/;
 /** A quote spans lines only at the start of a value, so that an apostrophe in prose does not swallow the next command. */
-const TOKEN =
-  /\\[ \t]*\n|#.*|[\n;&|()`]|(?:\$\([^()\n]{0,200}\)|(?<=[= ])'[^']{0,9999}'(?!\w)|(?<=[= ])"(?:[^"\\]|\\[\s\S]){0,9999}"(?!\w)|'[^'\n]{0,9999}'|"[^"\n]{0,9999}"|\\[^\s]|\\ (?![ \t]*\n)|[^\s;&|()`\\]){1,9999}/g;
+const WORD_PARTS = [
+  /\$\([^()\n]{0,999}\)|(?<==)\([^()]{0,9999}\)/,
+  /(?<=[= ])(?:'[^']{0,9999}'|"(?:[^"\\]|\\[\s\S]){0,9999}")(?!\w)/,
+  /'[^'\n]{0,9999}'|"[^"\n]{0,9999}"/,
+  /\\\S|\\ (?![ \t]*\n)|[^\s;&|()`\\]/,
+];
+const TOKEN = new RegExp(
+  `${CONTINUATION.source}|#.*|[\\n;&|()\`]|(?:${WORD_PARTS.map(({ source }) => source).join('|')}){1,9999}`,
+  'g',
+);
 const ASSIGNMENT = /^([A-Za-z_]\w*)=/;
-/** A quoted command or list of flags: `sh -c "etcdctl …"`, `OPTIONS="--etcd-servers=…"`. */
+/** A command or a list of flags within a word: `sh -c "etcdctl …"`, `OPTIONS=(--cacert …)`, `$(etcdctl …)`. */
 const NESTED =
-  /^((?:\w+=)?(["']))(?=\s*-[\s\S]*\s-|\s*--[\w-]+[= ]|[\s\S]*\b(?:etcdctl|curl|wget|kube-apiserver)\s)[\s\S]*\2$/;
+  /^((?:\w+=)?(?:"?\$?\(|["']))(?=\s*--\w[\s\S]*[= ]|[\s\S]*(?:\s--?[a-z]|\betcdctl ))([\s\S]*?)(?:\)"?|["'])$/;
+/** Its backslashes are not escapes. */
+const WINDOWS_PATH = /^(?:[\w-]+=)?"?(?:[A-Za-z]:|\.{1,2})\\\w/;
 const MAX_VARIABLES = 200;
+const MAX_WORDS = 1000;
 
 /** The words of each command. A line that starts with a flag continues the command above it. */
 function splitCommands(source: Source, { start, end }: Span): Span[][] {
   const commands: Span[][] = [];
   let separator = ';';
   for (const { 0: token, index } of source.text.slice(start, end).matchAll(TOKEN)) {
-    // "# etcdctl" is a root prompt in pasted text, and a comment in a file.
-    const prompt = source.knownOnly ? /^# +(?=\S*(?:etcdctl|curl|wget|ETCDCTL_)|export |sudo )/.exec(token) : null;
+    // "# etcdctl" is a root prompt in pasted text, and a comment further down in a file.
+    const prompt =
+      source.knownOnly || start + index === 0
+        ? /^# +(?=\S*(?:etcdctl|curl|wget|ETCDCTL_)|export |sudo )/.exec(token)
+        : null;
     if (prompt !== null) {
       commands.push(
         ...splitCommands(source, { start: start + index + prompt[0].length, end: start + index + token.length }),
       );
       separator = '\n';
     } else if (/^[\n;&|()`]$/.test(token)) separator = separator === ';' || token !== '\n' ? ';' : token;
-    else if (!/^(?:#|\\\s*\n|>$)/.test(token)) {
+    else if (!/^(?:#|[\\`^]\s*\n|>$)/.test(token)) {
       if (separator === ';' || (separator === '\n' && !/^['"]?--\w/.test(token))) commands.push([]);
       commands.at(-1)?.push({ start: start + index, end: start + index + token.length });
       separator = '';
@@ -96,163 +108,65 @@ function insertWords(source: Source, words: string[], anchor: Value, side: 'befo
     : [{ start: anchor.start, end: anchor.start, text: `${text} `, context }];
 }
 
-function readShell(source: Source): { commands: Command[]; variables: Field[] } {
-  const { environment = {} } = source;
+/** Quotes a word within a string that `opening` starts. */
+function quoteWithin(opening: string, text: string): string {
+  if (opening.endsWith('(') || quote(text) === text) return quote(text);
+  if (opening.endsWith('"')) return quote(text).replace(/["$`\\]/g, '\\$&');
+  return `"${text.replace(/["$`\\]/g, '\\$&').replaceAll("'", "'\\''")}"`;
+}
+
+export function readShell(source: Source): { commands: Command[]; variables: Field[] } {
   const isUnit = /^(?:\[Service\]|ExecStart=)/m.test(source.text);
-  const variables = new Map<string, Field>();
-  const lists = new Map<string, Value[]>();
+  const environment = new Map(Object.entries((!isUnit && source.environment) || {}));
   const commands: Command[] = [];
-  const lookUp = (name: string) =>
-    variables.get(name)?.values[0]?.text ??
-    (isUnit || !Object.hasOwn(environment, name) ? undefined : environment[name]);
-  const toWord = (span: Span, write: Value['write']): Value => {
+  /** Variables that hold several words. */
+  const lists = new Map<string, Word[]>();
+  let variables: Field[] = [];
+  let sourced: Field | undefined;
+  const lookUp = (name: string) => variables.find(({ key }) => key === name)?.values[0]?.text ?? environment.get(name);
+  const expand = (span: Span, write: Value['write']): Word | Word[] => {
     const raw = slice(source, span).replace(/^(\w+=)?~(?=\/)/, '$1$HOME');
-    // Quoted here, because a value is not split again when it is assigned or follows a flag.
+    if (WINDOWS_PATH.test(raw)) return { ...span, text: raw.replaceAll('"', ''), write };
     const text = /["'\\$]/.test(raw) ? splitShellWords(raw, lookUp).join(' ').slice(0, 9999) : raw;
-    return { ...span, text, write };
+    return lists.get(/^"?\$\{?(\w+)(?:\[[@*]\])?\}?"?$/.exec(raw)?.[1] ?? '') ?? { ...span, text, write };
   };
-  const visit = (span: Span, write: Value['write'], outer?: Value[]): void => {
-    const all = splitCommands(source, span);
-    const isSetting = (spans: Span[]) => Number(!source.text.startsWith('Environment=', spans[0]?.start));
-    for (const spans of isUnit ? all.toSorted((a, b) => isSetting(a) - isSetting(b)) : all) {
-      const [first] = spans;
-      if (first !== undefined)
-        first.start += /^(?:Environment=|Exec\w+=[-@+!]*)/.exec(slice(source, first))?.[0].length ?? 0;
-      const words = spans.flatMap(
-        (each) => lists.get(/^\$\{?(\w+)(?:\[@\])?\}?$/.exec(slice(source, each))?.[1] ?? '') ?? toWord(each, write),
-      );
-      for (const word of outer === undefined ? words : []) {
-        const [, opening, mark] = NESTED.exec(slice(source, word)) ?? [];
-        if (opening === undefined || /^["']--[\w-]+=\S*$/.test(slice(source, word))) continue;
-        const count = commands.length;
-        const writeInner = (text: string) =>
-          quote(text) === text
-            ? text
-            : mark === '"'
-              ? quote(text).replace(/["$`\\]/g, '\\$&')
-              : `"${text.replace(/["$`\\]/g, '\\$&').replaceAll("'", "'\\''")}"`;
-        visit(
-          { start: word.start + opening.length, end: word.end - 1 },
-          writeInner,
-          words.filter(({ end }) => end <= word.start).slice(0, 99),
-        );
-        const name = ASSIGNMENT.exec(opening)?.[1];
-        if (name !== undefined && commands.length > count)
-          lists.set(
-            name,
-            commands
-              .at(-1)
-              ?.words.filter(({ start }) => start > word.start)
-              .slice(0, 200) ?? [],
-          );
-      }
-      const rest = words.filter(
-        ({ text }) => !ASSIGNMENT.test(text) && !/^(?:export|declare|-x|ENV|\S*[$#%])$/.test(text),
-      );
-      if (rest.length > 0)
-        commands.push({
-          words: [...(outer ?? []), ...words],
-          variables:
-            words.length > 1 || words[0]?.text.endsWith('etcdctl') || words[0]?.text.startsWith('--')
-              ? [...variables.values()]
-              : [],
-          insert: (...args) => insertWords(source, ...args),
-        });
-      else
-        for (const field of readAssignments(source, words))
-          if (variables.size < MAX_VARIABLES || variables.has(field.key)) variables.set(field.key, field);
-    }
+  const visitNested = (word: Word, outer: Word[]): void => {
+    const [, opening, inner = ''] = NESTED.exec(slice(source, word)) ?? [];
+    if (opening === undefined || /^["']--[\w-]+=(?!.*\s--)/.test(slice(source, word))) return;
+    const start = word.start + opening.length;
+    const spans = splitCommands(source, { start, end: start + inner.length });
+    const words = spans.flatMap((each) => visit(each, (text) => quoteWithin(opening, text), outer));
+    const name = ASSIGNMENT.exec(opening)?.[1];
+    if (name !== undefined && !opening.includes('$')) lists.set(name, words.slice(0, 200));
   };
-  visit({ start: 0, end: source.text.length }, isUnit ? quoteUnitWord : quote);
-  return { commands, variables: [...variables.values()] };
-}
-
-function readContainer(source: Source, spec: YamlNode, container: YamlNode): Section['container'] {
-  const volumes = new Map(
-    getChild(spec, 'volumes')?.children.map((each) => [getText(each, 'name'), getText(each, 'hostPath.path')]),
-  );
-  const mounts = (getChild(container, 'volumeMounts')?.children ?? []).map((each): Mount => {
-    const host = volumes.get(getText(each, 'name'));
-    return {
-      inside: getText(each, 'mountPath') ?? '',
-      host: host && [host, getText(each, 'subPath')].filter(Boolean).join('/'),
-    };
-  });
-  const mount = (folders: string[]) => {
-    const named = folders.map((path, index) => ({ name: `etcd-client-${volumes.size + index + 1}`, path }));
-    const inside = addYaml(source, container, {
-      volumeMounts: named.map(({ name, path }) => ({ name, mountPath: path, readOnly: true })),
-    });
-    const outside = addYaml(source, spec, { volumes: named.map(({ name, path }) => ({ name, hostPath: { path } })) });
-    return inside && outside && [...inside, ...outside];
-  };
-  return { mounts, mount };
-}
-
-/** The `command` and `args` lists of pods and Compose services, and lists of flags that were pasted alone. */
-function readManifests(source: Source): Command[] {
-  const { nodes } = readYaml(source);
-  const commands: Command[] = [];
-  const seen = new Set<number>();
-  const add = (lists: (YamlNode | undefined)[], variables: Field[], container: Section['container']) => {
-    const fresh = lists.filter((list) => list?.kind === 'list' && !seen.has(list.at)) as YamlNode[];
-    for (const { at } of fresh) seen.add(at);
-    const words = fresh.flatMap(({ values }) => values.map((value) => ({ ...value, isItem: true })));
-    const insert: Command['insert'] = (added, anchor) => {
-      const items = added.map((word) => writeYaml(word));
-      const lead = getLead(source, anchor.start);
-      if (/^\s*- +$/.test(lead)) return [{ after: anchor.end - 1, text: items.map((item) => lead + item).join('\n') }];
-      return [
-        {
-          start: anchor.end,
-          end: anchor.end,
-          text: added.map((word) => `, ${JSON.stringify(word)}`).join(''),
-          context: anchor,
-        },
-      ];
-    };
-    if (words.length > 0) commands.push({ words, variables, container, insert });
-  };
-  for (const spec of nodes)
-    for (const each of getChild(spec, 'containers')?.children.slice(0, 20) ?? []) {
-      const variables = (getChild(each, 'env')?.children ?? []).flatMap((item) => {
-        const [key = '', value] = [getText(item, 'name'), getChild(item, 'value')];
-        return value === undefined ? [] : { ...value, key, name: key };
+  const visit = (spans: Span[], write: Value['write'], outer?: Word[]): Word[] => {
+    const words = spans
+      .slice(0, MAX_WORDS)
+      .flatMap((span) => expand(span, write))
+      .slice(0, MAX_WORDS);
+    for (const [index, word] of outer === undefined ? words.entries() : [])
+      if (word.start >= (spans[0]?.start ?? 0)) visitNested(word, words.slice(Math.max(0, index - 50), index));
+    const [first] = words;
+    if (first && /^(?:\.$|source$|EnvironmentFile=)/.test(first.text))
+      sourced = { ...first, key: '', name: first.text.split('=')[0] ?? '', values: [] };
+    // The last alternative is a shell prompt.
+    if (words.every(({ text }) => ASSIGNMENT.test(text) || /^(?:export|declare|-x|ENV|\S*[$#%])$/.test(text)))
+      for (const field of readAssignments(source, words))
+        variables = [...variables.filter(({ key }) => key !== field.key).slice(-MAX_VARIABLES), field];
+    else
+      commands.push({
+        words: [...(outer ?? []), ...words],
+        variables,
+        sourced,
+        insert: (...args) => insertWords(source, ...args),
       });
-      add([getChild(each, 'command'), getChild(each, 'args')], variables, readContainer(source, spec, each));
-    }
-  for (const list of nodes) if (list.values.some(({ text }) => text.startsWith('--'))) add([list], [], { mounts: [] });
-  return commands;
-}
-
-export const readCommands = parseOnce((source) => {
-  const manifests = /^\s*- +["']?--\w|\[.{0,200}["']--\w|^\s*"--\w.*",$/m.test(source.text)
-    ? readManifests(source)
-    : [];
-  const taken = new Set(
-    manifests.flatMap(({ words }) =>
-      words.filter(({ text }) => !/\s/.test(text)).map(({ start }) => getLineSpan(source, start).start),
-    ),
-  );
-  const { commands, variables } = readShell(source);
-  const typed = commands.filter(({ words }) => !taken.has(getLineSpan(source, words[0]?.start ?? 0).start));
-  return { commands: [...manifests, ...typed], variables };
-});
-
-/** New variables go below an existing one, in its style. */
-export function addVariables(source: Source, beside: Field, settings: [string, string][]): Splice[] {
-  const lead = getLead(source, beside.start);
-  const isUnit = lead.trimStart().startsWith('Environment=');
-  const prefix = /\b(?:export|ENV) /.exec(lead)?.[0] ?? '';
-  const rows = settings.map(([key, value]) =>
-    isUnit ? `Environment=${quoteUnitWord(`${key}=${value}`)}` : `${prefix}${key}=${quote(value)}`,
-  );
-  if (slice(source, getLineSpan(source, beside.end)).endsWith('\\'))
-    return [
-      {
-        after: beside.end,
-        text: rows.map((row) => `  ${row.replace(/^(?:Environment=|export |ENV )/, '')} \\`).join('\n'),
-      },
-    ];
-  return [{ after: beside.end, text: rows.map((row) => getIndent(source, beside.start) + row).join('\n') }];
+    return words;
+  };
+  // In a unit, variables apply wherever they stand.
+  const rank = ([first]: Span[]) => Number(!isUnit || !source.text.startsWith('Environment', first?.start));
+  for (const spans of splitCommands(source, { start: 0, end: source.text.length }).sort((a, b) => rank(a) - rank(b))) {
+    if (spans[0]) spans[0].start += /^(?:Environment=|Exec\w+=[-@+!]*)/.exec(slice(source, spans[0]))?.[0].length ?? 0;
+    visit(spans, isUnit ? quoteUnitWord : quote);
+  }
+  return { commands, variables };
 }

@@ -111,8 +111,13 @@ export interface Section {
   resolved?: Map<string, string>;
   /** Why there is nothing to check here. */
   obstacle?: string | undefined;
+  /** A part that may hold the TLS settings but cannot be read here, such as an included file. */
+  elsewhere?: Field | undefined;
   assumptions?: string[];
 }
+
+/** Per client; bounds the work for a huge file. */
+export const MAX_CONNECTIONS = 500;
 
 export type Format = (source: Source) => Section[];
 
@@ -166,6 +171,9 @@ export const findText = (section: Pick<Section, 'fields'>, keys?: readonly strin
   findField(section, keys)?.values[0]?.text;
 
 export const isPlainWord = (text: string): boolean => /^[\w./][\w@+=:./-]*$/.test(text) && !text.endsWith(':');
+
+/** PEM or Base64 in place of a path. */
+export const isInline = (text: string): boolean => /-----BEGIN|\n|^data:|^LS0t|^[\w+/=]{200}/.test(text);
 
 /** @returns [] if a change spans lines, which an `Edit` cannot express */
 export function toEdits(source: Source, splices: readonly Splice[]): Edit[] {

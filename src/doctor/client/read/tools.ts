@@ -38,7 +38,7 @@ export const TOOLS: Client[] = [
     paths: ['/etc/profile.d/etcdctl.sh', '/etc/etcdctl.env', '/etc/etcd/etcdctl.env'],
     formats: [
       commandLines(/etcdctl/, {
-        word: /^(?:[^=\s]*\/)?etcdctl(?:\.exe)?$/,
+        word: /^(?:[^=\s]*[/\\])?etcdctl(?:\.exe)?$/,
         prefix: 'ETCDCTL_',
         switches: /^--insecure/,
         refine: refineEtcdctl,
@@ -113,10 +113,12 @@ export const TOOLS: Client[] = [
       { acceptsCommonName: true, needsPkcs8: true },
       guessed({
         marker: /\bjetcd\b|\bClient\s*\.builder\(\)\s*\.(?:endpoints|target)/,
+        tls: /\.(sslContext)\((\w+(?:\(\))?\))?/,
         names: { ca: 'trustManager', certificate: 'keyManager', key: 'keyManager' },
       }),
     ),
-    ...GO,
+    api: 'grpc',
+    usesTls: ({ hasTlsSettings }) => hasTlsSettings,
   },
   {
     ...library(
@@ -138,6 +140,7 @@ export const TOOLS: Client[] = [
       { ...OPENSSL, completesChain: true },
       guessed({
         marker: /\bnew Etcd3\(/,
+        tls: /\b(credentials)(?:: *\{|(: *\w|,))/,
         names: { ca: 'rootCertificate', certificate: 'certChain', key: 'privateKey' },
       }),
     ),
@@ -165,6 +168,7 @@ export const TOOLS: Client[] = [
       {},
       guessed({
         marker: /\bclientv3\.(?:New|Config)\b/,
+        tls: /\b(TLS): *(?:&|(?!nil)(\w))/,
         names: { ca: 'TrustedCAFile|RootCAs', certificate: 'CertFile|Certificates', key: 'KeyFile|Certificates' },
       }),
     ),

@@ -6,6 +6,7 @@ import {
   type Format,
   getLead,
   isPlainWord,
+  MAX_CONNECTIONS,
   type Pair,
   parseOnce,
   type Section,
@@ -26,7 +27,7 @@ export interface YamlNode extends Field {
 }
 
 /** Bounds the work that aliases can cause. */
-const MAX_FIELDS = 5000;
+const MAX_FIELDS = 2000;
 const KEY_LINE = /^(?:["']?[\w./-]+["']?:(?:\s|$)|- +\S|\{\s*(?:"|$))/;
 
 const parse = (text: string) =>
@@ -212,19 +213,22 @@ function nest(settings: Pair[]): object {
  * @param marker spares other texts the parser
  */
 export const yamlMaps =
-  (marker: RegExp, matches: (map: YamlNode) => boolean | Partial<Section>): Format =>
-  (source) =>
-    (marker.test(source.text) ? readYaml(source).nodes : []).flatMap((map) => {
-      const match = map.kind === 'map' && matches(map);
-      if (match === false) return [];
-      // The sections that are not about etcd can be long.
+  (marker: RegExp, matches: (map: YamlNode, source: Source) => boolean | Partial<Section>): Format =>
+  (source) => {
+    const sections: Section[] = [];
+    for (const map of marker.test(source.text) ? readYaml(source).nodes : []) {
+      const match = map.kind === 'map' && sections.length < MAX_CONNECTIONS && matches(map, source);
+      if (match === false) continue;
+      // Short parts first, since those that are not about etcd can use up the budget.
       const children = map.children.toSorted((a, b) => a.end - a.start - (b.end - b.start));
-      return {
+      sections.push({
         start: map.start,
         style: 'key',
         fields: flatten({ ...map, children }, '', 3, { left: MAX_FIELDS }),
         add: (settings) => addYaml(source, map, nest(settings)),
         container: map.isInConfigMap ? { mounts: [] } : undefined,
         ...(match !== true && match),
-      } satisfies Section;
-    });
+      });
+    }
+    return sections;
+  };
