@@ -1,6 +1,7 @@
 /** Patroni with PostgreSQL, Prometheus and DNS servers from Debian's packages, set up with just what hand-offs print and install. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
+import type { Finding } from '../../src/doctor/types.ts';
 import { waitFor } from '../setup/process.ts';
 import { Lab } from './lab.ts';
 import { MEMBER_NET } from './network.ts';
@@ -22,6 +23,12 @@ describe('programs that use the cluster', () => {
     return result.stdout;
   };
   const handoff = (kind: string, ...args: string[]) => run('handoff', kind, profile, ...args);
+  /** @returns the first finding */
+  const checkClient = async (file: string): Promise<Finding | undefined> => {
+    const { stdout, stderr } = await lab.run(['--json', 'doctor', '--client', file, '--ssh', `pi@${host().address}`]);
+    expect(stdout, stderr).toContain('"findings"');
+    return JSON.parse(stdout).findings[0];
+  };
   const writeProfile = (patroni: Record<string, unknown> = {}) =>
     lab.controller.profile({
       hosts: members().map(({ name, address, dnsName }) => ({
@@ -95,6 +102,19 @@ describe('programs that use the cluster', () => {
       );
     });
 
+    it('is told by the doctor that its user cannot read its key, and can after the printed commands', async () => {
+      const key = '/etc/patroni/etcd-homelab/client-key.pem';
+      expect(await checkClient(PATRONI)).toBeUndefined();
+      await host().sh(`chown root:root ${key} && chmod 600 ${key}`);
+      const finding = await checkClient(PATRONI);
+      expect(finding).toMatchObject({
+        id: 'file-unreadable',
+        fix: { restart: 'sudo systemctl restart patroni@15-main.service' },
+      });
+      await host().sh(finding?.fix.commands.join('\n') ?? '');
+      await host().sh(`su postgres -c 'patronictl -c ${PATRONI} list'`);
+    });
+
     it('stays leader while the member that it talks to is down', async () => {
       const [, address] = /([\d.]+):2379/.exec(await host().sh('ss -Htn state established dport = :2379')) ?? [];
       const member = members().find((each) => each.address === address) ?? expect.fail('no connection to a member');
@@ -147,6 +167,8 @@ sed 's/etcd-homelab/named/' ${PATRONI} >/etc/patroni/named.yml`);
       // It tries again and again.
       const refused = await host().exec('timeout 3 patronictl -c /etc/patroni/named.yml list 2>&1');
       expect(refused.stdout).toContain('CommonName of client');
+      expect((await checkClient('/etc/patroni/named.yml'))?.id).toBe('auth-permission-denied');
+      expect(await checkClient(PATRONI)).toBeUndefined();
 
       profile = await writeProfile({ anonymous: true });
       await run('replay', profile, '--yes');
