@@ -3,8 +3,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { runCommandLine } from '../../../src/cli.ts';
-import type { Edit, Finding } from '../../../src/doctor/types.ts';
+import type { Finding } from '../../../src/doctor/types.ts';
 import { run } from '../../setup/process.ts';
+import { applyEdits } from '../client/apply-edits.ts';
 import { addSpareFiles, type Case, type ClientRun } from './cases.ts';
 import { PASSPHRASE } from './certificates.ts';
 import { PATH } from './client.ts';
@@ -75,26 +76,17 @@ export async function scoreControl(subject: Case): Promise<Score<'clean' | 'find
 }
 
 export interface TextScore extends Score<Grade> {
-  /** `next` is one command, and it tests or watches the client. */
+  /** The answer offers exactly one command of the doctor, and it tests or watches the client. */
   hasNextStep: boolean;
 }
 
 export async function scoreText(subject: Case, pasted: string): Promise<TextScore> {
   const { findings, next, got } = await diagnose(['--explain', '-'], subject, pasted);
-  const hasNextStep = next.length === 1 && /doctor .*--(client|watch)\b/.test(next[0] ?? '');
+  const { out } = await runDoctor(['--explain', '-'], subject, pasted);
+  const offered = out.match(/etcd-wizard doctor.*/g) ?? [];
+  const hasNextStep =
+    offered.length === 1 && [offered[0], next[0]].every((step) => /--(client|watch)\b/.test(step ?? ''));
   return { grade: grade(subject, findings), got: `${got}; next: ${next.join(' | ')}`, hasNextStep };
-}
-
-/** @throws Error if an edit does not fit its line */
-function applyEdits(configuration: string, edits: Edit[]): string {
-  const lines = configuration.split('\n').map((line) => [line]);
-  for (const { line, old, text } of edits) {
-    const group = lines[line - 1];
-    if (group?.[0]?.includes(old ?? '') !== true) throw new Error(`line ${line} does not contain "${old}"`);
-    if (old === undefined) group.push(text);
-    else group[0] = group[0].replace(old, () => text);
-  }
-  return lines.flat().join('\n');
 }
 
 export interface FixScore extends Score<'works' | 'fails' | 'words'> {
