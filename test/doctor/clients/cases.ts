@@ -11,10 +11,16 @@ const PASSWORD = 'plum-orbit-71';
 /** Without a terminal no program can prompt. It ends with this process. */
 const DETACHED = ['--pdeathsig', 'KILL', 'setsid'];
 
-/** Each etcd has its own loopback address, so that all of them can use the standard ports. */
-export function locateMember(version: EtcdVersion, fault: Fault) {
+/**
+ * An etcd has its own loopback address and the standard ports, unless its name has to resolve: tests may look up only
+ * "localhost".
+ */
+function locateMember(version: EtcdVersion, fault: Fault) {
   const number = FAULTS.indexOf(fault) + (version === '3.4' ? 11 : 111);
-  return { address: `127.0.42.${number}`, name: `etcd${number}.example.test`, listen: `127.0.43.${number}` };
+  const listen = `127.0.43.${number}`;
+  return fault.isByAddress && fault.sans === undefined
+    ? { address: `127.0.42.${number}`, name: `etcd${number}.example.test`, port: 2379, listen }
+    : { address: '127.0.0.1', name: 'localhost', port: 10_079 + 100 * number, listen };
 }
 
 export interface Member {
@@ -28,7 +34,7 @@ export async function startMember(
   { version, fault, certificates }: Omit<Member, 'etcd'>,
   binaries: EtcdBinaries,
 ): Promise<Member> {
-  const { address, name } = locateMember(version, fault);
+  const { address, name, port } = locateMember(version, fault);
   const sans = (fault.sans ?? ['name', 'address']).map((kind) => (kind === 'name' ? `DNS:${name}` : `IP:${address}`));
   const subject = `/O=Example/CN=${sans.length > 0 ? 'etcd-server' : name}`;
   const { certificate, key } = await certificates.issue('server', { subject, sans, ...fault.server });
@@ -41,9 +47,12 @@ export async function startMember(
   const tls = ['cert-file=server.crt', 'key-file=server.key', `trusted-ca-file=${ca}`, 'client-cert-auth'];
   const flags = [
     ...['name=etcd1', 'data-dir=data', 'heartbeat-interval=100', 'election-timeout=500'],
-    ...[`listen-client-urls=${scheme}://${address}:2379`, `advertise-client-urls=${scheme}://${host}:2379`],
-    ...[`listen-peer-urls=${scheme}://${address}:2380`, `initial-advertise-peer-urls=${scheme}://${address}:2380`],
-    `initial-cluster=etcd1=${scheme}://${address}:2380`,
+    ...[`listen-client-urls=${scheme}://${address}:${port}`, `advertise-client-urls=${scheme}://${host}:${port}`],
+    ...[
+      `listen-peer-urls=${scheme}://${address}:${port + 1}`,
+      `initial-advertise-peer-urls=${scheme}://${address}:${port + 1}`,
+    ],
+    `initial-cluster=etcd1=${scheme}://${address}:${port + 1}`,
     ...(fault.isPlain ? [] : tls.flatMap((flag) => [flag, `peer-${flag}`])),
   ].map((flag) => `--${flag}`);
   const env = { PATH, ...(process.arch === 'arm64' && { ETCD_UNSUPPORTED_ARCH: 'arm64' }) };
@@ -51,7 +60,7 @@ export async function startMember(
   await etcd.until(/serving (insecure )?client (requests|traffic)/);
   if (fault.hasAuth) {
     const connection = [
-      `--endpoints=https://${address}:2379`,
+      `--endpoints=https://${address}:${port}`,
       `--cacert=${ca}`,
       '--cert=server.crt',
       '--key=server.key',
@@ -83,12 +92,10 @@ const issueClient = (certificates: Certificates, holder: string, options: Fault[
 export async function writeCase(parts: Pick<Case, 'member' | 'client' | 'launch'>, folder: string): Promise<Case> {
   const { client } = parts;
   const { version, fault, certificates } = parts.member;
-  const { address, name, listen } = locateMember(version, fault);
-  const [scheme, host, port] = [
-    fault.scheme ?? 'https',
-    fault.isByAddress ? address : name,
-    fault.port ?? 2379,
-  ] as const;
+  const { address, name, listen, port: clientPort } = locateMember(version, fault);
+  const scheme = fault.scheme ?? 'https';
+  const host = fault.isByAddress ? address : name;
+  const port = clientPort + (fault.isPeerPort ? 1 : 0);
   const settings: Settings = { scheme, host, port, url: `${scheme}://${host}:${port}`, name, folder, listen };
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });

@@ -18,7 +18,7 @@ export interface Fault {
   client?: CertificateOptions | 'none';
   key?: 'other' | 'swapped' | 'encrypted' | 'traditional';
   scheme?: 'http';
-  port?: 2380;
+  isPeerPort?: true;
 }
 
 const EXPIRED: CertificateOptions = { days: [-368, -3] };
@@ -56,7 +56,7 @@ export const FAULTS: Fault[] = [
   { id: 'key-sec1', cause: 'key-not-parsable', client: ECDSA, key: 'traditional' },
   { id: 'http-to-tls', cause: 'http-to-tls-port', isByAddress: true, scheme: 'http' },
   { id: 'https-to-plain', cause: 'tls-to-http-port', isPlain: true },
-  { id: 'peer-port', cause: 'client-dials-peer-port', isByAddress: true, port: 2380 },
+  { id: 'peer-port', cause: 'client-dials-peer-port', isByAddress: true, isPeerPort: true },
   { id: 'gateway-common-name', cause: 'auth-permission-denied', isByAddress: true, hasAuth: true },
   { id: 'healthy-auth', isByAddress: true, hasAuth: true, client: { subject: '/O=Example' } },
 ];

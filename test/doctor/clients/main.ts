@@ -1,16 +1,17 @@
 /**
- * The whole matrix, started by bench/clients.ts. It installs the clients, then starts itself again without a network
- * and with its own /etc/hosts. Results, captures and the cases' folders stay beside the bundle.
+ * The whole matrix, started by bench/clients.ts. It installs the clients, then starts itself again without a network.
+ * Results, captures and the cases' folders stay beside the bundle.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isolation } from '../../../scripts/test/isolate.mjs';
 import { CLI } from '../../lab/cli.ts';
 import { etcdBinaries } from '../../setup/etcd.ts';
 import { run } from '../../setup/process.ts';
-import { type Case, locateMember } from './cases.ts';
+import type { Case } from './cases.ts';
 import { Certificates } from './certificates.ts';
 import { FAULTS } from './faults.ts';
 import { LIBRARIES } from './libraries.ts';
@@ -42,13 +43,8 @@ async function isolate(): Promise<number> {
   for (const version of VERSIONS) await etcdBinaries(version);
   for (const client of new Set(trials.flatMap(({ clients }) => clients)))
     await client.install(await etcdBinaries('3.5'));
-  const members = VERSIONS.flatMap((version) => FAULTS.map((fault) => locateMember(version, fault)));
-  const hosts = ['127.0.0.1 localhost', ...members.map(({ address, name }) => `${address} ${name}`)];
-  await writeFile(join(folder, 'hosts'), `${hosts.join('\n')}\n`);
-  const namespaces = ['--net', '--mount', ...(process.getuid?.() === 0 ? [] : ['--map-root-user'])];
-  const script = 'ip link set lo up && mount --bind "$0" /etc/hosts && exec "$@"';
-  const command = ['sh', '-c', script, join(folder, 'hosts'), process.execPath, self, 'isolated'];
-  return spawnSync('unshare', [...namespaces, ...command], { stdio: 'inherit' }).status ?? 1;
+  const [command, ...args] = [...isolation(), process.execPath, self, 'isolated'];
+  return spawnSync(command, args, { stdio: 'inherit' }).status ?? 1;
 }
 
 async function saveCapture(result: Result): Promise<void> {
