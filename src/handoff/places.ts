@@ -55,6 +55,35 @@ export function getInstallPlace(kind: ConsumerKind, cluster: string): InstallPla
   };
 }
 
+/**
+ * For a program without a hand-off of its own.
+ * @param reader the user or group that reads the key; default: root
+ * @param isCombined the program takes certificate and key from one file
+ */
+export function getOtherPlace(
+  name: string,
+  { owner = 'root', group = 'root' }: { owner?: string | undefined; group?: string | undefined },
+  isCombined: boolean,
+): InstallPlace {
+  const parent = '/etc/etcd-clients';
+  const path = `${parent}/${name}`;
+  const cert = `${path}/client.pem`;
+  return {
+    files: { ca: `${path}/ca.pem`, cert, key: isCombined ? cert : `${path}/client-key.pem` },
+    folders: [parent, path].map((each) => ({ path: each, mode: 0o755, ...ROOT })),
+    modes: { certificate: 0o644, key: group === 'root' ? 0o600 : 0o640 },
+    owner,
+    group,
+  };
+}
+
+/** Where clients of a cluster are known to run: its members and the hosts under `consumers`, each once. */
+export function listClientHosts({ consumers, hosts }: Profile): (ConsumerHost & { name: string })[] {
+  const others = consumers.flatMap((each) => (typeof each === 'object' ? each.hosts : []));
+  const all = [...hosts, ...others.map((host) => ({ ...host, name: host.address }))];
+  return all.filter((host, index) => all.findIndex(({ address }) => address === host.address) === index);
+}
+
 /** A host under `consumers` in the profile. */
 export interface ConsumerHost {
   address: string;

@@ -5,9 +5,10 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { sha256 } from '../../base/sha256.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { getInstallPlace, listConsumerHosts } from '../../handoff/places.ts';
+import { getInstallPlace, type InstallPlace, listConsumerHosts } from '../../handoff/places.ts';
 import type { ConsumerKind, Rendered } from '../../handoff/types.ts';
 import { dialFrom } from '../../health/link.ts';
+import type { ConnectHost } from '../../hosts/connect.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { AccessOptions } from '../../operations/shared/connect-options.ts';
 import { inspectCertificates } from '../../pki/certificate.ts';
@@ -15,7 +16,7 @@ import type { TlsCredentials } from '../../pki/types.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { type Bundle, checkMembers, checkMetrics, formatMetricsCheck } from './check.ts';
-import { gatherFileFacts, type Install, installOnHosts, isInstalled } from './install.ts';
+import { gatherFileFacts, type Install, type InstallPrompts, installOnHosts, isInstalled } from './install.ts';
 import { findOtherLogin } from './login.ts';
 
 export interface InstallResult {
@@ -27,31 +28,37 @@ export interface InstallResult {
 
 interface ConsumerFiles {
   profile: Profile;
-  kind: ConsumerKind;
+  place: InstallPlace;
   /** Written to the program's own place. */
   settings: Rendered['file'];
+  /** The program keeps its own certificate and key. */
+  isCaOnly?: boolean;
+}
+
+/** The hosts of a consumer in the profile, and where its files go. @throws WizardError `bad-input` if there are none */
+export function locateConsumer(profile: Profile, kind: ConsumerKind): { hosts: ConnectHost[]; place: InstallPlace } {
+  const hosts = listConsumerHosts(profile, kind).map((host) => ({ name: host.address, ...host }));
+  if (hosts.length > 0) return { hosts, place: getInstallPlace(kind, profile.name) };
+  throw new WizardError('bad-input', t`The profile names no hosts of ${kind}.`, {
+    why: t`--install copies to the hosts under consumers.`,
+    next: [
+      t`Add them to the profile:`,
+      `consumers: [{ kind: ${kind}, hosts: [{ address: 10.0.40.1, ssh: { user: pi } }] }]`,
+    ],
+  });
 }
 
 /**
  * Copies the files after confirmation, then dials every member from each host with them.
- * @param given bundle: absent if the program needs no certificate
+ * @param given bundle: absent if the program needs no certificate; kind: the program, for the record of copies
  */
 export async function installFiles(
   io: CommandIo,
-  given: ConsumerFiles & { bundle: Bundle | undefined },
+  given: ConsumerFiles & { kind: string; hosts: readonly ConnectHost[]; bundle: Bundle | undefined },
   access: AccessOptions,
+  prompts?: InstallPrompts,
 ): Promise<InstallResult> {
-  const { profile, kind, bundle, settings } = given;
-  const hosts = listConsumerHosts(profile, kind);
-  if (hosts.length === 0) {
-    throw new WizardError('bad-input', t`The profile names no hosts of ${kind}.`, {
-      why: t`--install copies to the hosts under consumers.`,
-      next: [
-        t`Add them to the profile:`,
-        `consumers: [{ kind: ${kind}, hosts: [{ address: 10.0.40.1, ssh: { user: pi } }] }]`,
-      ],
-    });
-  }
+  const { profile, kind, hosts, bundle, settings } = given;
   const credentials = bundle?.credentials;
   if (bundle && credentials === undefined) {
     throw new WizardError('state', t`There is nothing to copy.`, {
@@ -62,11 +69,12 @@ export async function installFiles(
   const client = credentials && { name: bundle.client, ...credentials };
   const login = client && settings?.isSecret ? await findOtherLogin(io, profile, client.name) : undefined;
   const { changed, problems } = await installOnHosts(io, profile, {
-    hosts: hosts.map(({ address, ssh }) => ({ name: address, address, ssh })),
+    hosts,
+    prompts,
     access,
     question: login ? t`Copy these files, and change the password of etcd’s user ${login.user}?` : t`Copy these files?`,
     areMembers: false,
-    plan: (transport) => planInstall(io, transport, { profile, kind, client, settings }),
+    plan: (transport) => planInstall(io, transport, { ...given, client }),
     async verify(transport) {
       const from = (url: string) => dialFrom(transport, url);
       const checked = await (credentials ? checkMembers(profile, credentials, { from }) : checkMetrics(profile, from));
@@ -82,7 +90,7 @@ export async function installFiles(
     },
   });
   if (changed === 'declined') io.err(t`Nothing was changed.`);
-  else if (credentials) {
+  else if (credentials && !given.isCaOnly) {
     await login?.change();
     const { clientLog } = new ClusterState(io.paths.state, profile.name);
     for (const { address } of hosts) await clientLog.add(credentials.certPem, t`${kind} on ${address}`);
@@ -95,12 +103,13 @@ async function planInstall(
   transport: Transport,
   {
     profile,
-    kind,
+    place,
+    isCaOnly,
     client,
     settings,
   }: ConsumerFiles & { client: (Required<TlsCredentials> & { name: string }) | undefined },
 ): Promise<Install> {
-  const { files, modes, owner, group, account, ...place } = getInstallPlace(kind, profile.name);
+  const { files, modes, owner, group, account } = place;
   const root = { owner: 'root', group: 'root' };
   const folders = [
     ...(client ? place.folders : []),
@@ -108,13 +117,7 @@ async function planInstall(
   ];
   if (client && account !== undefined) await assertAccount(io, transport, account);
   const wanted = [
-    ...(client
-      ? [
-          { path: files.ca, content: Buffer.from(client.caPem), mode: modes.certificate, owner, group },
-          { path: files.cert, content: Buffer.from(client.certPem), mode: modes.certificate, owner, group },
-          { path: files.key, content: Buffer.from(client.keyPem), mode: modes.key, owner, group },
-        ]
-      : []),
+    ...(client ? listFiles(place, client).slice(0, isCaOnly ? 1 : undefined) : []),
     ...(settings
       ? [
           {
@@ -127,7 +130,7 @@ async function planInstall(
   ];
   const facts = await gatherFileFacts(io, transport, {
     files: [
-      ...[files.ca, files.cert, ...folders.map(({ path }) => path)],
+      ...[files.ca, files.cert, ...folders.map(({ path }) => path)].filter((path) => path !== files.key),
       ...(settings && !settings.isSecret ? [settings.path] : []),
     ],
     secrets: [files.key, ...(settings?.isSecret ? [settings.path] : [])],
@@ -165,6 +168,16 @@ async function planInstall(
     folders: folders.filter(({ path }) => facts.files[path] === undefined),
     files: open,
   };
+}
+
+/** The CA comes first. */
+function listFiles({ files, modes, owner, group }: InstallPlace, { caPem, certPem, keyPem }: Required<TlsCredentials>) {
+  const file = (path: string, text: string, mode: number) => ({ path, content: Buffer.from(text), mode, owner, group });
+  const pair =
+    files.cert === files.key
+      ? [file(files.key, `${certPem}${keyPem}`, modes.key)]
+      : [file(files.cert, certPem, modes.certificate), file(files.key, keyPem, modes.key)];
+  return [file(files.ca, caPem, modes.certificate), ...pair];
 }
 
 /**

@@ -14,6 +14,7 @@ import type { ConnectHost } from '../../hosts/connect.ts';
 import { gatherFacts } from '../../hosts/facts.ts';
 import type { FileBundle, RemoteFile, Transport } from '../../hosts/transport.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../operations/shared/connect-options.ts';
+import type { Interaction } from '../../plan/interaction.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { withLocks } from '../../replay/locks.ts';
 import { createRunId } from '../../state/run-id.ts';
@@ -25,7 +26,14 @@ export interface Install extends Pick<FileBundle, 'files'> {
   folders?: FileBundle['folders'];
 }
 
+/** How the user is asked, if not on the command line. */
+export interface InstallPrompts {
+  interaction: Interaction;
+  confirm(question: string): Promise<boolean>;
+}
+
 export interface Installation {
+  prompts?: InstallPrompts | undefined;
   hosts: readonly ConnectHost[];
   access: AccessOptions;
   question: string;
@@ -45,9 +53,10 @@ export interface Installation {
 export async function installOnHosts(
   io: CommandIo,
   profile: Profile,
-  { hosts, access, question, areMembers, plan, verify }: Installation,
+  { hosts, access, question, areMembers, plan, verify, prompts }: Installation,
 ): Promise<{ changed: string[] | 'declined'; problems: string[] }> {
-  const options = buildConnectOptions(io, await createInteraction(io), io.signal, access);
+  const options = buildConnectOptions(io, prompts?.interaction ?? (await createInteraction(io)), io.signal, access);
+  const confirm = prompts?.confirm ?? ((text: string) => confirmAction(io, text));
   return withTransports(hosts, options, async (opened) => {
     const transports = [...opened.values()].map((each) => {
       if (each instanceof WizardError) throw each;
@@ -64,7 +73,7 @@ export async function installOnHosts(
       for (const change of changes) io.err(cleanLine(`  ${change}`));
     }
     const open = installs.filter(({ changes }) => changes.length > 0);
-    if (open.length > 0 && !(await confirmAction(io, question))) return { changed: 'declined', problems: [] };
+    if (open.length > 0 && !(await confirm(question))) return { changed: 'declined', problems: [] };
     const wanted = new Map(open.map(({ transport }) => [transport.host, transport]));
     const put = (signal: AbortSignal, transports: ReadonlyMap<string, Transport>) =>
       forEachHost(open, async ({ transport, files, folders = [] }) => {

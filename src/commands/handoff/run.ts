@@ -63,9 +63,13 @@ export async function runHandoff(
   }
   const handoff = await renderHandoff(io, profile, kind, profileArg, options);
   if (!install || kind === 'etcdctl' || kind === 'dns') return printHandoff(io, kind, options, handoff);
-  const { installFiles } = await import('./consumers.ts');
+  const { installFiles, locateConsumer } = await import('./consumers.ts');
   const { bundle, file: settings } = handoff;
-  const installed = await installFiles(io, { profile, kind, bundle, settings }, options);
+  const installed = await installFiles(
+    io,
+    { profile, kind, bundle, settings, ...locateConsumer(profile, kind) },
+    options,
+  );
   printHandoff(io, kind, options, { ...handoff, installed });
   return installed.ok ? EXIT.ok : EXIT.failed;
 }
