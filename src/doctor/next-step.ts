@@ -58,12 +58,15 @@ export function suggestNextSteps(explained: Explained, saved: readonly SavedClus
   return [...watches, CHECK_CLIENT, ...inspections];
 }
 
+export const isFoundClient = (step: string): boolean => / --client .* --ssh /.test(step);
+
 /** @param answer how certain the answer is; `clear`: no fault was found, so the step is for a user whose error remains */
 export function explainNextStep(step: string, answer: Certainty | 'clear' = 'possible'): string {
   if (step.startsWith('etcd-wizard adopt '))
     return t`To read this cluster into a profile, so that etcd-wizard can fix and change it (changes nothing on its hosts)`;
   if (step.endsWith(' --watch')) return t`To see which client is rejected and why, run this, then the client:`;
   if (step.endsWith(' --client -')) return t`To test the client itself, run this and paste its command line:`;
+  if (isFoundClient(step)) return t`To test a client that was found on the host:`;
   if (!step.includes(' --client '))
     return answer === 'clear'
       ? t`If the problem remains, inspect the cluster (read-only):`

@@ -3,7 +3,7 @@ import { formatSome } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { countSectionLines, fitSections, listBeginnings } from './fit-sections.ts';
 import { describeProcedure } from './fix/procedures.ts';
-import { CHECK_CLIENT, explainNextStep } from './next-step.ts';
+import { CHECK_CLIENT, explainNextStep, isFoundClient } from './next-step.ts';
 import { isComplete } from './placeholders.ts';
 import { looksOnly } from './read-only.ts';
 import { formatSource, reportAssumptions } from './render-client.ts';
@@ -199,6 +199,10 @@ function answerNothingFound(input: ReportInput): ReportSection[] {
   const { harmless, past = [], client } = input.diagnosis;
   const [calm] = input.evidence.door === 'lines' ? harmless : [];
   const [step = client === undefined ? CHECK_CLIENT : undefined] = input.next ?? [];
+  const clients = (input.next ?? [])
+    .slice(1)
+    .filter(isFoundClient)
+    .map((each) => command(each));
   return fitSections(
     {
       title: reportNothingFound(input),
@@ -207,9 +211,11 @@ function answerNothingFound(input: ReportInput): ReportSection[] {
       gap: countGaps(input),
       blank: [],
       next: step === undefined ? [] : [text(explainNextStep(step, 'clear')), command(step)],
+      clients: [],
       more: [more(t`Details`)],
     },
     [
+      ...clients.map((_, index) => ({ clients: clients.slice(0, index + 1) })),
       { gap: reportGaps(input) },
       past[0] !== undefined && { note: [text(t`No longer so: ${past[0]}`)] },
       calm && { note: [text(t`Usually harmless: ${calm.title}.`)] },

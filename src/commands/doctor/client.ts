@@ -27,7 +27,7 @@ import { buildConnectOptions, withTransports } from '../../operations/shared/con
 import { ClusterState } from '../../state/cluster.ts';
 import type { Inspection } from './diagnosis.ts';
 import { listSavedClusters, readInput } from './explain.ts';
-import { getUrlHost, type InspectOptions, parseSshHost } from './inspect.ts';
+import { getUrlHost, type InspectOptions, toConnectHost } from './inspect.ts';
 
 export interface ClientTarget {
   /** The client's configuration, on its host. */
@@ -72,11 +72,6 @@ export async function inspectClient(
     if (text === undefined && read.text === undefined) throw refuseFile(`${remote.name}:${read.path}`, read.refusal);
     return inspectOn(io, read.host, { ...target, file: read.path, text: text ?? read.text }, options);
   });
-}
-
-function toConnectHost(login: string): ConnectHost {
-  const hop = parseSshHost(login);
-  return { name: hop.host, address: hop.host, ssh: { ...hop } };
 }
 
 async function inspectOn(

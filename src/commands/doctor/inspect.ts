@@ -85,7 +85,8 @@ export async function inspectProfile(
     peerCaPem: ca.peer?.certificatePem,
     questions,
   };
-  const evidence = await connectAndGather(io, what, locateProfile(profile, here?.folders), options);
+  const located = locateProfile(profile, here?.folders);
+  const evidence = await withHosts(io, located, options, (opened) => gather(io, what, located, opened, options));
   if (own === undefined)
     evidence.gaps.push({
       what: t`no client certificate of ${profile.name} is on this computer: its members were dialled without one`,
@@ -107,10 +108,31 @@ export async function inspectEndpoints(
   io: CommandIo,
   given: EndpointOptions,
   options: InspectOptions,
-): Promise<Inspection> {
+): Promise<EndpointsInspection> {
   const what = { door: 'endpoints', files: getFiles(io, given) } as const;
-  const evidence = await connectAndGather(io, what, await locateEndpoints(io, given), options);
-  return (await loadDiagnosis()).diagnoseEvidence(evidence);
+  const located = await locateEndpoints(io, given);
+  const { evidence, clients } = await withHosts(io, located, options, async (opened) => ({
+    evidence: await gather(io, what, located, opened, options),
+    clients: await listClients(located.hosts, opened, options.signal),
+  }));
+  return { ...(await loadDiagnosis()).diagnoseEvidence(evidence), clients };
+}
+
+export interface EndpointsInspection extends Inspection {
+  /** The configuration files of clients on the SSH hosts. */
+  clients?: { login: string; file: string }[];
+}
+
+async function listClients(hosts: readonly ConnectHost[], opened: OpenedHosts, signal: AbortSignal) {
+  const found = hosts.map(async (host) => {
+    const transport = opened.get(host.name);
+    if (transport === undefined || transport instanceof WizardError) return [];
+    const { findClientFiles } = await import('../../doctor/gather/find-clients.ts');
+    // They are only a suggestion, and the report already says what is wrong with a host.
+    const files = await findClientFiles(transport, signal).catch(() => []);
+    return files.map(({ file }) => ({ login: formatLogin(host), file }));
+  });
+  return (await Promise.all(found)).flat();
 }
 
 /** An empty text of the form means none, whatever the shell has. */
@@ -163,12 +185,14 @@ function matchEmbeddedMembers(
 
 const loadDiagnosis = () => import('./diagnosis.ts');
 
+export type OpenedHosts = ReadonlyMap<string, Transport | WizardError>;
+
 /** Connects to the hosts for the time of the work, and reports the progress. A host that cannot be reached is its error. */
 export function withHosts<T>(
   io: CommandIo,
   { hosts, here }: Pick<MemberHosts, 'hosts' | 'here'>,
   { access, interaction, emit, signal }: InspectOptions,
-  work: (opened: ReadonlyMap<string, Transport | WizardError>) => Promise<T>,
+  work: (opened: OpenedHosts) => Promise<T>,
 ): Promise<T> {
   const states = { connecting: 'running', connected: 'done', failed: 'failed' } as const;
   const connectOptions: ConnectOptions = {
@@ -183,29 +207,27 @@ export function withHosts<T>(
   });
 }
 
-function connectAndGather(
+function gather(
   io: CommandIo,
   what: InspectionScope,
   located: MemberHosts,
-  options: InspectOptions,
+  hosts: OpenedHosts,
+  { emit, signal, timeout, before }: InspectOptions,
 ): Promise<Evidence> {
-  const { emit, signal, timeout, before } = options;
-  return withHosts(io, located, options, (hosts) => {
-    const gathered = gatherEvidence({
-      ...what,
-      members: located.members,
-      folders: located.folders,
-      environment: io.environment,
-      hosts,
-      emit,
-      signal,
-      limitMs: timeout * 1000,
-      now: Date.now,
-      before: before && { evidence: before.evidence, hosts: listFaultyHosts(before.diagnosis) },
-    });
-    whileHostsAnswer(() => void loadDiagnosis().catch(() => undefined)); // its user reports that
-    return gathered;
+  const gathered = gatherEvidence({
+    ...what,
+    members: located.members,
+    folders: located.folders,
+    environment: io.environment,
+    hosts,
+    emit,
+    signal,
+    limitMs: timeout * 1000,
+    now: Date.now,
+    before: before && { evidence: before.evidence, hosts: listFaultyHosts(before.diagnosis) },
   });
+  whileHostsAnswer(() => void loadDiagnosis().catch(() => undefined)); // its user reports that
+  return gathered;
 }
 
 const listFaultyHosts = ({ findings }: Diagnosis): string[] => [...new Set(findings.flatMap(({ hosts }) => hosts))];
@@ -245,12 +267,25 @@ export function parseSshHost(text: string): ReturnType<typeof parseHop> {
   }
 }
 
+export function toConnectHost(login: string): ConnectHost {
+  const hop = parseSshHost(login);
+  return { name: hop.host, address: hop.host, ssh: { ...hop } };
+}
+
+/** The host as `--ssh` takes it. */
+export function formatLogin({ address, ssh: { user, host = address, port } }: ConnectHost): string {
+  const name = host.includes(':') && port !== undefined ? `[${host}]` : host;
+  return `${user === undefined ? '' : `${user}@`}${name}${port === undefined ? '' : `:${port}`}`;
+}
+
 export const getUrlHost = (url = ''): string =>
   URL.canParse(url) ? stripBrackets(new URL(url).hostname).toLowerCase() : '';
 
 /** Endpoints on this machine need no SSH. */
 function isLocalEndpoint(clientUrl: string | undefined): boolean {
   const host = getUrlHost(clientUrl);
-  const own = Object.values(networkInterfaces()).flatMap((each) => each?.map(({ address }) => address) ?? []);
-  return host === 'localhost' || host === '::1' || host.startsWith('127.') || own.includes(host);
+  return host === 'localhost' || host === '::1' || host.startsWith('127.') || listOwnAddresses().includes(host);
 }
+
+export const listOwnAddresses = (): string[] =>
+  Object.values(networkInterfaces()).flatMap((each) => each?.map(({ address }) => address) ?? []);

@@ -3,7 +3,7 @@ import { quote } from '../../base/quote.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import type { Finding } from '../../doctor/types.ts';
 import type { Inspection } from './diagnosis.ts';
-import { getUrlHost, parseSshHost } from './inspect.ts';
+import { type EndpointsInspection, getUrlHost, parseSshHost } from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
 
 /** The same command with --ssh for hosts that were only dialled. Undefined if there are none, or if SSH to them was tried. */
@@ -17,8 +17,16 @@ export function buildSshCommand({ members }: Evidence, given: EndpointOptions): 
   return formatDoctorCommand({ ...given, ssh: [...given.ssh, ...open] });
 }
 
-/** After an inspection of endpoints: what would decide; for a running cluster with findings, how it gets a profile. */
-export function suggestNext({ evidence, diagnosis }: Inspection, given: EndpointOptions): string[] {
+/** After an inspection of endpoints: the next step for the cluster, then a test for each client on its hosts. */
+export const suggestNext = (inspection: EndpointsInspection, given: EndpointOptions): string[] => [
+  ...suggestForCluster(inspection, given),
+  ...(inspection.clients ?? []).map(
+    ({ file, login }) => `etcd-wizard doctor --client ${quote(file)} --ssh ${quote(login)}`,
+  ),
+];
+
+/** What would decide; for a running cluster with findings, how it gets a profile. */
+function suggestForCluster({ evidence, diagnosis }: Inspection, given: EndpointOptions): string[] {
   const { findings } = diagnosis;
   const more = findings.every(isProved) ? undefined : buildSshCommand(evidence, given);
   if (more !== undefined) return [more];

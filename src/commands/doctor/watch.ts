@@ -5,6 +5,7 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { quote } from '../../base/quote.ts';
+import { THIS_COMPUTER } from '../../doctor/checks.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { followLogs } from '../../doctor/gather/follow-logs.ts';
 import { gatherHost, type HostEvidence } from '../../doctor/gather/host.ts';
@@ -14,11 +15,20 @@ import type { Diagnosis } from '../../doctor/types.ts';
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { listClientHosts } from '../../handoff/places.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { resolveAddresses } from '../app/importable.ts';
-import { formatLogin, listConsumers } from './find-clients.ts';
-import { type InspectOptions, locateEndpoints, locateProfile, type MemberHosts, withHosts } from './inspect.ts';
+import {
+  formatLogin,
+  type InspectOptions,
+  listOwnAddresses,
+  locateEndpoints,
+  locateProfile,
+  type MemberHosts,
+  type OpenedHosts,
+  withHosts,
+} from './inspect.ts';
 import type { EndpointOptions } from './options.ts';
 
 /** After the first rejection, so that the client's tries on the other members count as one. Hosts report every second. */
@@ -54,13 +64,14 @@ export interface WatchResult {
  */
 export async function watchClients(io: CommandIo, target: WatchTarget, options: WatchOptions): Promise<WatchResult> {
   const located = 'profile' in target ? locateProfile(target.profile) : await locateEndpoints(io, target);
-  const known = [...located.hosts, ...('profile' in target ? listConsumers(target.profile) : [])];
+  const known = 'profile' in target ? listClientHosts(target.profile) : located.hosts;
   const addresses = await Promise.all(
     known.map(async ({ address, name }) => (await resolveAddresses(address)).map((each) => [each, name] as const)),
   );
   const seen = await withHosts(io, located, options, async (opened) => {
     const { sources, evidence } = await findLogs(located, opened, options);
-    const log = new RejectionLog({ evidence, names: new Map(addresses.flat()) });
+    const own = listOwnAddresses().map((address) => [address, THIS_COMPUTER] as const);
+    const log = new RejectionLog({ evidence, names: new Map([...own, ...addresses.flat()]) });
     const watched = await follow(sources, log, evidence.gaps, options);
     const gaps = evidence.gaps.map(({ host, what }) => cleanLine(`${host}: ${what}`));
     if (watched.members.length > 0) return { ...watched, gaps, rejections: log.list(), hasOwn: log.hasOwn };
@@ -73,7 +84,8 @@ export async function watchClients(io: CommandIo, target: WatchTarget, options: 
   const { gaps, ...result } = seen;
   const [first] = seen.rejections;
   const host = known.find(({ name }) => name === first?.name);
-  const login = first && (host ? formatLogin(host) : first.address);
+  const isHere = first?.name === THIS_COMPUTER || located.here.has(first?.name ?? '');
+  const login = first === undefined || isHere ? undefined : host ? formatLogin(host) : first.address;
   const test = login === undefined ? 'etcd-wizard doctor --client FILE' : `etcd-wizard doctor --ssh ${quote(login)}`;
   return {
     ...result,
@@ -97,7 +109,7 @@ type LogSource = HostEvidence & { transport: Transport };
 /** Dials no member: they would log these connections as rejected. */
 async function findLogs(
   { members }: MemberHosts,
-  opened: ReadonlyMap<string, Transport | WizardError>,
+  opened: OpenedHosts,
   { signal }: InspectOptions,
 ): Promise<{ sources: LogSource[]; evidence: Evidence }> {
   const gaps: Evidence['gaps'] = [];
@@ -212,7 +224,7 @@ export async function runWatch(io: CommandIo, target: WatchTarget, options: Insp
       text(
         login !== undefined
           ? t`Next, find its configuration file and test it:`
-          : result.hasOwn
+          : result.hasOwn && rejections.length === 0
             ? t`Next, check the cluster:`
             : t`Next, test its configuration file (add --ssh USER@HOST if it is on another host):`,
       ),

@@ -1,0 +1,35 @@
+/** Finds the clients of etcd on a host, by their configuration files. */
+import { cleanLine } from '../../base/clean.ts';
+import { decodeText } from '../../base/decode-text.ts';
+import { t } from '../../base/language.ts';
+import { FIND_CLIENTS_SCRIPT } from '../../hosts/scripts/find-clients.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { CLIENTS, readClientConfigs } from '../client/read/index.ts';
+import { HostScripts } from './client-check/remote-host.ts';
+
+/** The file's text is not kept: it may hold passwords. */
+export interface ClientFile {
+  /** As in the table of clients. */
+  id: string;
+  name: string;
+  file: string;
+}
+
+const TIMEOUT_MS = 15_000;
+
+/** Read-only. @throws WizardError as `exec` does */
+export async function findClientFiles(transport: Transport, signal: AbortSignal): Promise<ClientFile[]> {
+  const processes = CLIENTS.flatMap(({ program }) => program.service ?? []).join('|');
+  const records = await new HostScripts(transport, signal).run(FIND_CLIENTS_SCRIPT, {
+    args: [processes, ...CLIENTS.flatMap(({ paths }) => paths)],
+    timeoutMs: TIMEOUT_MS,
+    label: t`look for clients`,
+    // On this computer, clients are tested as the current user.
+    ...(transport.kind === 'local' && { privileged: false }),
+  });
+  return records.flatMap(({ key, fields: [file = ''], data }) => {
+    if (key !== 'config' || !file.startsWith('/') || cleanLine(file) !== file) return [];
+    const [config] = readClientConfigs(decodeText(data), { fileName: file, knownOnly: true });
+    return config === undefined ? [] : [{ id: config.program.id, name: config.program.name, file }];
+  });
+}
