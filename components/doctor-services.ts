@@ -6,6 +6,7 @@ import type { Matrix } from '../src/doctor/matrix.ts';
 import type { ReportSection } from '../src/doctor/report-sections.ts';
 import type { EndpointsTarget } from '../src/doctor/suggest-commands.ts';
 import type { Diagnosis, Finding } from '../src/doctor/types.ts';
+import type { ConnectHost } from '../src/hosts/connect.ts';
 import type { Interaction } from '../src/plan/interaction.ts';
 
 /** What is asked to diagnose a cluster without a profile. */
@@ -70,6 +71,43 @@ export interface DoctorReport {
   opens?: readonly { page: 'members' | 'restore'; member: string | undefined }[];
   /** What could be inspected for a definite diagnosis: a saved cluster, or endpoints that the user completes. */
   inspectable?: { profile: string } | EndpointsTarget;
+  /** A pasted text leaves the cause open, and only a test of the client can settle it. */
+  needsClient?: boolean;
+  /** The client that a pasted text is about, and its usual configuration file. */
+  program?: { id: string; name: string; path?: string | undefined } | undefined;
+  /** A pasted text, if it has a client's settings. */
+  settings?: string | undefined;
+}
+
+/** How work in progress talks to the user. */
+export interface DoctorJob {
+  /** Asks for host keys and passwords. */
+  interaction: Interaction;
+  emit: EmitCheck;
+  signal: AbortSignal;
+  say(text: string): void;
+  confirm(plan: readonly string[], question: string): Promise<boolean>;
+}
+
+/** A client's settings, as a file or as text, and the host that it runs on. */
+export interface ClientSource {
+  file?: string;
+  text?: string;
+  /** Default: this computer. */
+  ssh?: string | ConnectHost | undefined;
+}
+
+export interface FoundClient {
+  id: string;
+  name: string;
+  detail: string;
+  source: ClientSource & { ssh?: ConnectHost | undefined };
+}
+
+export interface FoundClients {
+  clients: FoundClient[];
+  /** Hosts that could not be searched. */
+  gaps: string[];
 }
 
 export interface DoctorServices {
@@ -93,6 +131,26 @@ export interface DoctorServices {
     signal: AbortSignal,
     before?: DoctorReport,
   ): Promise<DoctorReport>;
+  /** Names of the saved clusters. */
+  listClusters(): Promise<string[]>;
+  /** On the host `ssh`; without it, on this computer and the hosts of the saved cluster. */
+  findClients(where: { profile?: string | undefined; ssh?: string | undefined }, job: DoctorJob): Promise<FoundClients>;
+  /** @param source profile: a saved cluster that may know how to reach the host */
+  testClient(
+    source: ClientSource & { profile?: string | undefined },
+    job: DoctorJob,
+  ): Promise<{
+    report: DoctorReport;
+    /** The saved cluster that the client connects to. */
+    profile?: string | undefined;
+    /** Installs that cluster's files. @returns what is left to do; undefined if the plan was declined */
+    install?: ((job: DoctorJob) => Promise<DoctorReport | undefined>) | undefined;
+  }>;
+  /** Follows the members' logs; an aborted signal ends it with the result so far. `login`: the rejected client's host. */
+  watch(
+    cluster: { profile: string } | { ssh: string },
+    job: DoctorJob,
+  ): Promise<{ report: DoctorReport; login?: string | undefined }>;
 }
 
 export type DoctorStart =

@@ -10,9 +10,14 @@ import { accent, BLANK, bold, dim, line, paragraph } from '../lines.ts';
 import { useTextInput } from '../widgets/text-input.ts';
 
 export interface DoctorPasteProps {
-  /** Text from an earlier visit. */
-  initial?: string;
-  onExplain(text: string): void;
+  title: string;
+  why: string;
+  /** Footer hint of Enter. */
+  verb: string;
+  /** A default, or text from an earlier visit. */
+  initial?: string | undefined;
+  mayBeEmpty?: boolean;
+  onSubmit(text: string): void;
   onBack(): void;
 }
 
@@ -21,16 +26,27 @@ export interface DoctorPasteProps {
  * within this many milliseconds after Enter belongs to the paste.
  */
 const PASTE_PAUSE_MS = 90;
+/** A longer line is not put back into the field. */
+const MAX_EDITED = 500;
 /** Only the last lines of the text are shown. */
 const SHOWN_LINES = 6;
 /** Limit of the input in characters. Longer logs can be read from a file or a pipe. */
 const MAX_CHARACTERS = 8_000_000;
 
-export function DoctorPaste({ initial = '', onExplain, onBack }: DoctorPasteProps): ReactNode {
+export function DoctorPaste({
+  title,
+  why,
+  verb,
+  initial = '',
+  mayBeEmpty,
+  onSubmit,
+  onBack,
+}: DoctorPasteProps): ReactNode {
   const { columns } = useWindowSize();
-  const [pasted, setPasted] = useState(initial);
-  const [typed, setTyped] = useState('');
-  const now = useRef({ pasted: initial, typed: '' });
+  const isEditable = !initial.includes('\n') && initial.length <= MAX_EDITED;
+  const now = useRef(isEditable ? { pasted: '', typed: initial } : { pasted: initial, typed: '' });
+  const [pasted, setPasted] = useState(now.current.pasted);
+  const [typed, setTyped] = useState(now.current.typed);
   const waiting = useRef<NodeJS.Timeout>(undefined);
   const keep = (next: { pasted: string; typed: string }) => {
     now.current = { ...next, pasted: next.pasted.slice(0, MAX_CHARACTERS) };
@@ -64,12 +80,12 @@ export function DoctorPaste({ initial = '', onExplain, onBack }: DoctorPasteProp
   useBindings([
     {
       keys: ['enter'],
-      hint: isEmpty ? undefined : t`explain it`,
+      hint: isEmpty && !mayBeEmpty ? undefined : verb,
       run: () => {
         clearTimeout(waiting.current);
         waiting.current = setTimeout(() => {
           waiting.current = undefined;
-          if (whole().trim() !== '') onExplain(whole());
+          if (mayBeEmpty || whole().trim() !== '') onSubmit(whole());
         }, PASTE_PAUSE_MS);
       },
     },
@@ -81,13 +97,9 @@ export function DoctorPaste({ initial = '', onExplain, onBack }: DoctorPasteProp
   const length = joinText(pasted, typed).length.toLocaleString('en').replaceAll(',', ' ');
   return (
     <Frame
-      title={line(bold(t`Paste an error or a log`))}
+      title={line(bold(title))}
       body={[
-        paragraph(
-          t`One line will do; the whole log says more, and the command above an error as well. From etcd, etcdctl, curl, openssl, kube-apiserver, K3s, journalctl, kubectl. It stays on this computer.`,
-          columns - 2,
-          { indent: 1, role: 'dim' },
-        ),
+        paragraph(why, columns - 2, { indent: 1, role: 'dim' }),
         BLANK,
         lines.length > shown.length &&
           line('   ', dim(t`… ${formatCount(lines.length - shown.length, 'line')} before`)),

@@ -3,10 +3,11 @@
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
+import type { GuideAction } from '../doctor-guide.ts';
 import type { DoctorReport } from '../doctor-services.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
-import { accent, BLANK, bold, dim, line, type Rows } from '../lines.ts';
+import { accent, BLANK, bold, dim, line, paragraph, type Rows } from '../lines.ts';
 import { renderCommands } from './doctor-commands.ts';
 import { renderChange, renderComparison, renderMatrices, renderSections } from './doctor-lines.ts';
 
@@ -24,19 +25,29 @@ export interface DoctorReportProps {
   onRetry?: () => void;
   /** Inspects the saved cluster that the pasted text mentions. */
   onInspect?: () => void;
+  /** Opens the guide to test a client. */
+  onTestClient?: (() => void) | undefined;
+  /** The steps that follow a report of the guide. */
+  actions?: readonly (Pick<GuideAction, 'key' | 'label' | 'detail'> & { run(): void })[];
   onBack(): void;
   message?: string | undefined;
 }
 
 export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
-  const { report, before, onFix, onMembers, onRestore, onRetry, onInspect, onBack, message } = props;
+  const { report, before, onFix, onMembers, onRestore, onRetry, onInspect, onTestClient, actions, onBack, message } =
+    props;
   const { columns } = useWindowSize();
   const [all, setAll] = useState(false);
   const [commands, setCommands] = useState(false);
+  const isOpen = report.findings.every(({ certainty }) => certainty === 'possible');
+  const test = { label: t`Test a client`, detail: t`if a program fails to connect` };
+  // Enter goes to the client unless it checks the cluster.
+  const isNext = report.findings.length === 0 && onInspect === undefined;
   useBindings(
     commands
       ? { keys: ['escape', 'c', 'enter', 'q'], hint: t`back to the findings`, run: () => setCommands(false) }
       : [
+          actions?.map(({ key, label, detail, run }) => ({ keys: [key], hint: toHint(label), help: detail, run })),
           onFix && { keys: ['f'], hint: t`fix it`, help: t`fixes it from here; shows the plan first`, run: onFix },
           onMembers && {
             keys: ['m'],
@@ -56,7 +67,13 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
             help: t`dials the members, reads files and logs there: this decides between possible causes`,
             run: onInspect,
           },
-          {
+          onTestClient && {
+            keys: isNext ? ['enter', 't'] : ['t'],
+            hint: toHint(test.label),
+            help: test.detail,
+            run: onTestClient,
+          },
+          report.details !== report.summary && {
             keys: ['e'],
             hint: all ? t`less` : t`all evidence`,
             help: t`everything that was seen, and every explanation`,
@@ -83,16 +100,22 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const matrices = all && before === undefined ? renderMatrices(report.matrices, columns) : [];
   const [cause, ...rest] = all ? report.details : report.summary;
   const fix: Rows = onFix && line('   ', accent('f'), t`  fixes it from here; shows the plan first`);
+  const steps = [...(actions ?? []), ...(onTestClient && isOpen ? [{ key: isNext ? 'enter' : 't', ...test }] : [])]
+    .filter(({ key }) => key !== 'r' || actions?.length === 1)
+    .map(({ key, label, detail }) =>
+      paragraph(`${label}: ${detail}`, columns - 2, { indent: 3, mark: key === 'enter' ? '⏎' : key, role: 'accent' }),
+    );
   return (
     <Frame
       key={all ? t`all` : t`few`}
-      title={line(bold(report.title), dim(`   ${describeCount(report)}`))}
+      title={line(bold(report.title), actions === undefined && dim(`   ${describeCount(report)}`))}
       head={message !== undefined && [line(' ', accent(message)), BLANK]}
       body={[
         before !== undefined && [renderChange(before, report, columns), BLANK],
         cause !== undefined && renderSections([cause], columns),
         fix,
         renderSections(rest, columns),
+        steps.length > 0 && [BLANK, steps],
         matrices.length > 0 && [BLANK, matrices],
         all && before !== undefined && renderComparison(before, report, columns),
       ]}
@@ -100,6 +123,8 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
     />
   );
 }
+
+const toHint = (label: string): string => `${label.charAt(0).toLowerCase()}${label.slice(1)}`;
 
 function describeCount({ findings }: DoctorReport): string {
   const sure = findings.filter(({ certainty }) => certainty !== 'possible').length;

@@ -1,81 +1,129 @@
-/** Progress of a diagnosis: one row for each host with its checks. */
+/** Progress of the doctor's work: one row for each host with its checks. */
 
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { t } from '../../src/base/language.ts';
-import { type CheckEvent, type Checks, recordCheck } from '../../src/doctor/checks.ts';
+import { type Checks, recordCheck } from '../../src/doctor/checks.ts';
 import { useTicker, useWindowSize } from '../../src/terminal/ink.ts';
 import { formatClock } from '../../src/terminal/units.ts';
-import type { DiagnoseTarget, DoctorReport, DoctorServices } from '../doctor-services.ts';
+import type { DoctorJob } from '../doctor-services.ts';
 import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
-import { bold, dim, justify, line, spinner } from '../lines.ts';
+import { BLANK, bold, dim, justify, line, paragraph, spinner } from '../lines.ts';
 import { type PromptQueue, usePrompt } from '../prompt-queue.ts';
+import { ConfirmScreen } from './confirm-screen.tsx';
 import { renderChecks } from './doctor-lines.ts';
 import { PromptScreen } from './prompt-screen.tsx';
 
-export interface DoctorRunProps {
-  services: Pick<DoctorServices, 'diagnose'>;
-  target: DiagnoseTarget;
-  /** Only the failures of this report are checked again. */
-  before?: DoctorReport;
+export interface DoctorRunProps<Result> {
+  title: string;
+  /** Enter ends the work early, with the result so far. */
+  canFinish?: boolean;
+  /** It changes something, after its plan is confirmed. */
+  changes?: boolean;
+  run(job: DoctorJob): Promise<Result>;
   prompts: PromptQueue;
-  onDone(report: DoctorReport): void;
+  onDone(result: Result): void;
   onFailed(error: unknown): void;
   onBack(): void;
 }
 
-const getTitle = (target: DiagnoseTarget): string =>
-  'endpoints' in target
-    ? target.endpoints.split(',')[0]?.trim() || 'etcd'
-    : 'profile' in target
-      ? target.profile
-      : target.embedded;
+interface Confirmation {
+  plan: readonly string[];
+  question: string;
+  answer(agreed: boolean): void;
+}
 
-export function DoctorRun(props: DoctorRunProps): ReactNode {
-  const { target, before, prompts, onBack } = props;
+/** Only the first and the latest notes are shown. */
+const SHOWN_NOTES = 4;
+
+export function DoctorRun<Result>(props: DoctorRunProps<Result>): ReactNode {
+  const { title, canFinish, changes, prompts, onBack } = props;
   const { columns } = useWindowSize();
   const question = usePrompt(prompts);
-  const { checks, seconds } = useDiagnosis(props);
-  useBindings({ keys: ['escape', 'q'], hint: t`stop`, run: onBack }, { active: question === undefined });
+  const { checks, notes, confirmation, finish } = useJob(props);
+  const seconds = useTicker(1000);
+  useBindings(
+    [
+      canFinish && notes.length > 0 && { keys: ['enter'], hint: t`it has run`, run: finish },
+      { keys: ['escape', 'q'], hint: t`stop`, run: onBack },
+    ],
+    { active: question === undefined && confirmation === undefined },
+  );
   if (question !== undefined) return <PromptScreen prompt={question} />;
-  const title = `${before === undefined ? t`Checking` : t`Checking again:`} ${getTitle(target)}`;
+  if (confirmation !== undefined) {
+    const plan = confirmation.plan.flatMap((each) =>
+      paragraph(each.trim(), columns - 5, { indent: each.startsWith(' ') ? 2 : 0 }),
+    );
+    return (
+      <ConfirmScreen
+        title={t`Plan`}
+        what={[plan]}
+        question={confirmation.question}
+        yes={t`install`}
+        onAnswer={confirmation.answer}
+      />
+    );
+  }
+  const [first, ...later] = notes;
+  const progress = checks.size === 0 ? line('   ', dim(t`${spinner} connecting…`)) : renderChecks(checks, columns);
   return (
     <Frame
       title={justify(
-        line(bold(title), dim(t`   nothing is changed`)),
+        line(bold(title), !changes && dim(t`   nothing is changed`)),
         line(dim(formatClock(seconds * 1000))),
         columns - 2,
       )}
-      body={checks.size === 0 ? line('   ', dim(t`${spinner} connecting…`)) : renderChecks(checks, columns)}
+      body={
+        first === undefined
+          ? progress
+          : [
+              paragraph(first, columns - 2, { indent: 1, role: 'accent' }),
+              BLANK,
+              later.slice(-SHOWN_NOTES).map((each) => paragraph(each, columns - 2, { indent: 3, role: 'dim' })),
+              line('   ', dim(t`${spinner} waiting for a rejected connection…`)),
+            ]
+      }
       followsEnd
-      about={t`Each row is a host with its checks in order. Nothing is changed: the doctor connects to ports and reads files, settings and logs.`}
+      about={
+        changes
+          ? undefined
+          : t`Each row is a host with its checks in order. Nothing is changed: the doctor connects to ports and reads files, settings and logs.`
+      }
     />
   );
 }
 
-function useDiagnosis({ services, target, before, prompts, onDone, onFailed }: DoctorRunProps) {
+function useJob<Result>({ run, prompts, onDone, onFailed }: DoctorRunProps<Result>) {
   const [checks, setChecks] = useState<Checks>(new Map());
-  const seconds = useTicker(1000);
+  const [notes, setNotes] = useState<string[]>([]);
+  const [confirmation, setConfirmation] = useState<Confirmation>();
+  const [stop] = useState(() => new AbortController());
   const end = useRef({ onDone, onFailed });
   end.current = { onDone, onFailed };
-  // biome-ignore lint/correctness/useExhaustiveDependencies: a look is begun once
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the work is begun once
   useEffect(() => {
-    const stop = new AbortController();
-    const emit = (event: CheckEvent) => {
-      if (!stop.signal.aborted) setChecks((known) => recordCheck(known, event));
+    let isShown = true;
+    const job: DoctorJob = {
+      interaction: prompts.interaction,
+      signal: stop.signal,
+      emit: (event) => isShown && setChecks((known) => recordCheck(known, event)),
+      say: (text) => isShown && setNotes((known) => [...known, text]),
+      confirm: (plan, question) =>
+        new Promise<boolean>((answer) => {
+          stop.signal.addEventListener('abort', () => answer(false));
+          if (isShown) setConfirmation({ plan, question, answer });
+          else answer(false);
+        }).finally(() => isShown && setConfirmation(undefined)),
     };
-    services.diagnose(target, prompts.interaction, emit, stop.signal, before).then(
-      (report) => {
-        if (!stop.signal.aborted) end.current.onDone(report);
-      },
-      (error: unknown) => {
-        if (!stop.signal.aborted) end.current.onFailed(error);
-      },
+    run(job).then(
+      (result) => isShown && end.current.onDone(result),
+      (error: unknown) => isShown && end.current.onFailed(error),
     );
     return () => {
+      isShown = false;
       stop.abort();
       prompts.declineAll();
     };
   }, []);
-  return { checks, seconds };
+  return { checks, notes, confirmation, finish: () => stop.abort() };
 }

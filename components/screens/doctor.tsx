@@ -1,8 +1,9 @@
 /** The doctor's screens, and how they lead to each other. */
 
-import { type ReactNode, useState } from 'react';
+import { Fragment, type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import type { EndpointsTarget } from '../../src/doctor/suggest-commands.ts';
+import { followPaste, type GuideStep, startGuide } from '../doctor-guide.ts';
 import type { DiagnoseTarget, DoctorReport, DoctorServices, DoctorStart } from '../doctor-services.ts';
 import { Frame } from '../frame.tsx';
 import { bold, dim, line } from '../lines.ts';
@@ -10,6 +11,7 @@ import type { PromptQueue } from '../prompt-queue.ts';
 import type { SavedProfile } from '../services.ts';
 import { useLoaded } from '../use-loaded.ts';
 import { DoctorEndpoints } from './doctor-endpoints.tsx';
+import { type GuideHost, showStep } from './doctor-guide.tsx';
 import { DoctorPaste } from './doctor-paste.tsx';
 import { type DoctorReportProps, DoctorReportScreen } from './doctor-report.tsx';
 import { DoctorRun } from './doctor-run.tsx';
@@ -32,97 +34,164 @@ export interface DoctorProps {
 
 type Back = () => void;
 
-export function Doctor({ services, prompts, listProfiles, start, onFix, onPage, onBack }: DoctorProps): ReactNode {
-  const [screen, show] = useState<ReactNode>();
-  if (screen === undefined) {
-    if (start.at === 'choose') choose();
-    else if (start.at === 'text') read(services.explain(start.text), onBack);
-    else if (start.at === 'look') diagnose(start.target, start.before);
-    else showReport(start.report, onBack, { target: start.target, message: t`Nothing was changed.` });
-  }
-  return screen;
+export function Doctor(props: DoctorProps): ReactNode {
+  const [shown, setShown] = useState<{ screen: ReactNode; count: number }>();
+  // Two screens of one kind in a row must not share their state.
+  const show = (screen: ReactNode) => setShown((before) => ({ screen, count: (before?.count ?? 0) + 1 }));
+  if (shown === undefined) new DoctorScreens(props, show).start();
+  return <Fragment key={shown?.count}>{shown?.screen}</Fragment>;
+}
 
-  function choose(): void {
+type ShownReport = Pick<DoctorReportProps, 'before' | 'message'> & { target?: DiagnoseTarget; pasted?: DoctorReport };
+
+class DoctorScreens {
+  readonly #props: DoctorProps;
+  readonly #show: GuideHost['show'];
+
+  constructor(props: DoctorProps, show: GuideHost['show']) {
+    this.#props = props;
+    this.#show = show;
+  }
+
+  start(): void {
+    const { start, onBack } = this.#props;
+    if (start.at === 'choose') this.#choose();
+    else if (start.at === 'text') this.#explain(start.text, onBack);
+    else if (start.at === 'look') this.#diagnose(start.target, start.before);
+    else this.#showReport(start.report, onBack, { target: start.target, message: t`Nothing was changed.` });
+  }
+
+  readonly #choose = (): void => {
+    const { services, listProfiles, onBack } = this.#props;
     const entries = [
-      { title: t`Paste an error`, detail: t`a line, or a whole log`, run: () => paste() },
-      { title: t`Choose a symptom`, detail: t`and what can cause it`, run: chooseSymptom },
-      { title: t`Diagnose endpoints`, detail: t`any cluster`, run: () => askEndpoints() },
+      { title: t`Paste an error`, detail: t`a line, or a whole log`, run: () => this.#paste() },
+      {
+        title: t`Test a client`,
+        detail: t`with its own settings, on its host`,
+        run: () => this.#guide(startGuide(services), this.#choose),
+      },
+      { title: t`Choose a symptom`, detail: t`and what can cause it`, run: this.#chooseSymptom },
+      { title: t`Diagnose endpoints`, detail: t`any cluster`, run: () => this.#askEndpoints() },
     ];
-    show(
-      <DoctorMenu
-        entries={entries}
-        listProfiles={listProfiles}
-        onDiagnose={(profile) => diagnose({ profile })}
-        onBack={onBack}
+    this.#show(
+      <DoctorMenu {...{ entries, listProfiles, onBack }} onDiagnose={(profile) => this.#diagnose({ profile })} />,
+    );
+  };
+
+  #paste(text?: string): void {
+    this.#show(
+      <DoctorPaste
+        title={t`Paste an error or a log`}
+        why={t`One line will do; the whole log says more, and the command above an error as well. From etcd, etcdctl, curl, openssl, kube-apiserver, K3s, journalctl, kubectl. It stays on this computer.`}
+        verb={t`explain it`}
+        initial={text}
+        onSubmit={(all) => this.#explain(all, () => this.#paste(all))}
+        onBack={this.#choose}
       />,
     );
   }
 
-  function paste(text?: string): void {
-    const explain = (all: string) => read(services.explain(all), () => paste(all));
-    show(<DoctorPaste initial={text} onExplain={explain} onBack={choose} />);
+  #explain(text: string, back: Back): void {
+    const { services } = this.#props;
+    this.#read(services.explain(text), back, (pasted) => {
+      const step = followPaste(services, pasted);
+      if (step === undefined) this.#showReport(pasted, back, { pasted });
+      else this.#guide(step, back, pasted);
+    });
   }
 
-  function chooseSymptom(): void {
-    const explain = (id: string) => read(services.explainSymptom(id), chooseSymptom);
-    show(<DoctorSymptoms services={services} onChoose={explain} onBack={choose} />);
+  /** @param pasted shown if the work is stopped or fails, since it needs no host */
+  #guide(step: GuideStep, back: Back, pasted?: DoctorReport): void {
+    const host: GuideHost = {
+      prompts: this.#props.prompts,
+      show: this.#show,
+      onExit: ({ profile, report }, to) =>
+        this.#showReport(report, to, profile === undefined ? { pasted: report } : { target: { profile }, pasted }),
+    };
+    showStep(host, step, back, pasted && (() => this.#showReport(pasted, back, { pasted })));
   }
 
-  function askEndpoints(values: EndpointsTarget = services.readEndpoints(), back: Back = choose): void {
-    show(<DoctorEndpoints initial={values} known={services.readEndpoints()} onDiagnose={diagnose} onBack={back} />);
-  }
+  readonly #chooseSymptom = (): void => {
+    const { services } = this.#props;
+    const back = this.#chooseSymptom;
+    const explain = (id: string) =>
+      this.#read(services.explainSymptom(id), back, (done) => this.#showReport(done, back));
+    this.#show(<DoctorSymptoms services={services} onChoose={explain} onBack={this.#choose} />);
+  };
 
-  function read(report: Promise<DoctorReport>, back: Back): void {
-    show(<Frame title={line(bold(t`Troubleshoot`))} body={line(' ', dim(t`one moment…`))} />);
-    report.then(
-      (done) => showReport(done, back),
-      (error: unknown) => show(<ErrorScreen error={error} onBack={back} />),
-    );
-  }
-
-  function diagnose(target: DiagnoseTarget, before?: DoctorReport): void {
-    const previous = 'endpoints' in target ? () => askEndpoints(target) : choose;
-    const back = start.at === 'choose' ? previous : onBack;
-    show(
-      <DoctorRun
-        {...{ services, target, before, prompts }}
-        onDone={(report) => showReport(report, back, { target, before })}
-        onFailed={(error) => show(<ErrorScreen error={error} onBack={back} />)}
+  #askEndpoints(values?: EndpointsTarget, back: Back = this.#choose): void {
+    const known = this.#props.services.readEndpoints();
+    this.#show(
+      <DoctorEndpoints
+        initial={values ?? known}
+        known={known}
+        onDiagnose={(target) => this.#diagnose(target)}
         onBack={back}
       />,
     );
   }
 
-  function showReport(
-    report: DoctorReport,
-    back: Back,
-    { target, ...shown }: Pick<DoctorReportProps, 'before' | 'message'> & { target?: DiagnoseTarget } = {},
-  ): void {
+  #read(report: Promise<DoctorReport>, back: Back, onDone: (report: DoctorReport) => void): void {
+    this.#show(<Frame title={line(bold(t`Troubleshoot`))} body={line(' ', dim(t`one moment…`))} />);
+    report.then(onDone, (error: unknown) => this.#show(<ErrorScreen error={error} onBack={back} />));
+  }
+
+  #diagnose(target: DiagnoseTarget, before?: DoctorReport): void {
+    const { services, prompts, start, onBack } = this.#props;
+    const previous = 'endpoints' in target ? () => this.#askEndpoints(target) : this.#choose;
+    const back = start.at === 'choose' ? previous : onBack;
+    this.#show(
+      <DoctorRun
+        title={`${before === undefined ? t`Checking` : t`Checking again:`} ${getTitle(target)}`}
+        run={({ interaction, emit, signal }) => services.diagnose(target, interaction, emit, signal, before)}
+        prompts={prompts}
+        onDone={(report) => this.#showReport(report, back, { target, before })}
+        onFailed={(error) => this.#show(<ErrorScreen error={error} onBack={back} />)}
+        onBack={back}
+      />,
+    );
+  }
+
+  #showReport(report: DoctorReport, back: Back, shown: ShownReport = {}): void {
+    const { services, onFix, onPage } = this.#props;
+    const { target, pasted, before, message } = shown;
     const { fix, inspectable } = report;
-    const again = () => showReport(report, back, { target, ...shown });
+    const again = () => this.#showReport(report, back, shown);
     const inspect = () => {
-      if (inspectable !== undefined && 'profile' in inspectable) diagnose(inspectable);
-      else askEndpoints(inspectable, again);
+      if (inspectable !== undefined && 'profile' in inspectable) this.#diagnose(inspectable);
+      else this.#askEndpoints(inspectable, again);
     };
-    const profile = target && 'profile' in target ? target.profile : undefined;
+    const profile = getProfile(target);
     const open = (page: 'members' | 'restore') => {
       const found = report.opens?.find((each) => each.page === page);
       return profile !== undefined && found ? () => onPage(profile, page, found.member) : undefined;
     };
-    show(
+    const testClient = () =>
+      this.#guide(startGuide(services, { profile: profile ?? getProfile(inspectable), pasted }), again);
+    this.#show(
       <DoctorReportScreen
-        {...shown}
-        report={report}
+        {...{ report, before, message }}
         onFix={fix && (() => onFix(fix, report))}
         onMembers={open('members')}
         onRestore={open('restore')}
-        onRetry={target && (() => diagnose(target))}
+        onRetry={target && (() => this.#diagnose(target))}
         onInspect={inspectable && target === undefined ? inspect : undefined}
+        onTestClient={target && 'embedded' in target ? undefined : testClient}
         onBack={back}
       />,
     );
   }
 }
+
+const getProfile = (target?: DiagnoseTarget): string | undefined =>
+  target && 'profile' in target ? target.profile : undefined;
+
+const getTitle = (target: DiagnoseTarget): string =>
+  'endpoints' in target
+    ? target.endpoints.split(',')[0]?.trim() || 'etcd'
+    : 'profile' in target
+      ? target.profile
+      : target.embedded;
 
 interface DoctorMenuProps extends Pick<DoctorProps, 'listProfiles' | 'onBack'> {
   entries: readonly MenuEntry[];

@@ -47,7 +47,7 @@ describe('the doctor’s start screen', () => {
     const diagnose = vi.fn(async (..._given: unknown[]) => fakeReport());
     const screen = show({ services: { diagnose } });
     await screen.shows('homelab');
-    await screen.press(KEY.down, KEY.down, KEY.down, KEY.enter);
+    await screen.press(KEY.down, KEY.down, KEY.down, KEY.down, KEY.enter);
     await screen.shows('✗ A peer’s certificate');
     expect(diagnose.mock.calls[0]?.[0]).toEqual({ profile: 'homelab' });
   });
@@ -55,7 +55,7 @@ describe('the doctor’s start screen', () => {
   test('explains the causes of a selected symptom and returns to the list', async () => {
     const explainSymptom = vi.fn(async () => fakeReport({ title: 'Nobody answered in time.' }));
     const screen = show({ services: { explainSymptom } });
-    await screen.press(KEY.down, KEY.enter);
+    await screen.press(KEY.down, KEY.down, KEY.enter);
     await screen.shows('❯ The other end refused');
     await screen.press(KEY.down, KEY.enter);
     await screen.shows('one cause');
@@ -67,7 +67,7 @@ describe('the doctor’s start screen', () => {
   test('says which fields come from the environment until they are changed', async () => {
     const readEndpoints = () => ({ endpoints: '', cacert: '/etc/ca.pem', cert: '', key: '', ssh: '' });
     const screen = show({ services: { readEndpoints } });
-    await screen.press(KEY.down, KEY.down, KEY.enter);
+    await screen.press(KEY.down, KEY.down, KEY.down, KEY.enter);
     await screen.shows('Diagnose endpoints');
     expect(screen.text()).not.toContain('ETCDCTL_');
     await screen.press(KEY.down);
@@ -80,7 +80,7 @@ describe('the doctor’s start screen', () => {
   test('moves through the endpoint fields with Enter and requires an endpoint', async () => {
     const diagnose = vi.fn(async (..._given: unknown[]) => fakeReport());
     const screen = show({ services: { diagnose } });
-    await screen.press(KEY.down, KEY.down, KEY.enter);
+    await screen.press(KEY.down, KEY.down, KEY.down, KEY.enter);
     await screen.shows('Diagnose endpoints');
     await screen.press('\x07');
     await screen.shows('Type at least one endpoint');

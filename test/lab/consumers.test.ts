@@ -115,6 +115,28 @@ describe('programs that use the cluster', () => {
       await host().sh(`su postgres -c 'patronictl -c ${PATRONI} list'`);
     });
 
+    it('is found by the doctor with a wrong CA, and connects once the files are installed and the printed lines set', async () => {
+      const file = '/etc/patroni/other.yml';
+      const { etcd3, ...config } = parse(await host().read(PATRONI));
+      await host().sh('openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=Old -out /etc/ssl/old.pem');
+      const section = { hosts: etcd3.hosts, protocol: 'https', cacert: '/etc/ssl/old.pem' };
+      await host().write(file, stringify({ ...config, etcd3: section }));
+      await host().sh('chmod 644 /etc/patroni/etcd-homelab/client-key.pem');
+      const login = `pi@${host().address}`;
+      const { next } = JSON.parse((await lab.run(['--json', 'doctor', '--ssh', login])).stdout);
+      expect(next).toContain(`etcd-wizard doctor --client ${file} --ssh ${login}`);
+
+      const check = ['doctor', profile, '--client', file, '--ssh', login];
+      const fixed = await lab.run([...check, '--fix', '--yes']);
+      expect(fixed.code, fixed.stderr).toBe(5);
+      expect(await host().sh('stat -c %a /etc/patroni/etcd-homelab/client-key.pem')).toBe('640\n');
+      const printed = parse((fixed.stdout.match(/(?<=^ +)(?:cacert|cert|key): .*/gm) ?? []).join('\n'));
+      await host().write(file, stringify({ ...config, etcd3: { ...section, ...printed } }));
+      await run(...check);
+      expect(await host().sh(`su postgres -c 'patronictl -c ${file} list'`)).toContain('db1');
+      await host().sh(`rm ${file}`);
+    });
+
     it('stays leader while the member that it talks to is down', async () => {
       const [, address] = /([\d.]+):2379/.exec(await host().sh('ss -Htn state established dport = :2379')) ?? [];
       const member = members().find((each) => each.address === address) ?? expect.fail('no connection to a member');

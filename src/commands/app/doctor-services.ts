@@ -1,11 +1,10 @@
 /** The app's doctor, using the same code as the `doctor` command. Large modules are loaded on first use. */
 
-import type { DoctorReport, DoctorServices } from '../../../components/doctor-services.ts';
+import type { DoctorJob, DoctorReport, DoctorServices } from '../../../components/doctor-services.ts';
 import { t } from '../../base/language.ts';
 import type { RememberedSecrets } from '../../ca/remembered-secrets.ts';
 import type { Remediation } from '../../doctor/fix/remediation.ts';
 import type { EndpointsTarget } from '../../doctor/suggest-commands.ts';
-import type { Finding } from '../../doctor/types.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Inspection } from '../doctor/diagnosis.ts';
 import { splitSshHosts } from '../doctor/options.ts';
@@ -34,27 +33,22 @@ export function createDoctorServices(
     key: io.environment.ETCDCTL_KEY ?? '',
     ssh: '',
   });
+  const toOptions = ({ interaction, emit, signal }: Pick<DoctorJob, 'interaction' | 'emit' | 'signal'>) => ({
+    access: {},
+    interaction: remembered.wrap(interaction),
+    emit,
+    signal,
+    timeout: TIMEOUT_SECONDS,
+  });
+  const clients = () => import('./client-services.ts');
   return {
-    async explain(text) {
-      const [{ explainText }, { listSavedClusters }, { findSavedClusters, suggestEndpoints }, { suggestNextSteps }] =
-        await Promise.all([
-          import('../../doctor/explain-text.ts'),
-          import('../doctor/explain.ts'),
-          import('../../doctor/suggest-commands.ts'),
-          import('../../doctor/next-step.ts'),
-        ]);
-      const { evidence, diagnosis } = explainText(text, { now: Date.now() });
-      const open = diagnosis.findings.length > 0 || diagnosis.unknown.lines.length > 0;
-      const saved = await listSavedClusters(io);
-      const next = suggestNextSteps({ evidence, diagnosis }, saved);
-      const { nameCluster } = await import('../doctor/report.ts');
-      const report = await buildReport(io, t`Pasted text`, { evidence, diagnosis: nameCluster(diagnosis, next) }, next);
-      const [profile] = findSavedClusters(evidence, saved);
-      const endpoints = suggestEndpoints(evidence);
-      const inspectable =
-        profile !== undefined ? { profile } : endpoints.endpoints === '' ? readEndpoints() : endpoints;
-      return open ? { ...report, inspectable } : report;
-    },
+    listClusters: async () =>
+      (await (await import('../doctor/explain.ts')).listSavedClusters(io)).map(({ name }) => name),
+    findClients: async (where, job) =>
+      (await import('../doctor/find-clients.ts')).findClients(io, where, toOptions(job)),
+    testClient: async (source, job) => (await clients()).testClient(io, source, job, toOptions),
+    watch: async (cluster, job) => (await clients()).watch(io, cluster, job, toOptions(job)),
+    explain: (text) => explainPaste(io, text, readEndpoints()),
     async listSymptoms() {
       const { CATALOGUE } = await import('../../doctor/catalogue.ts');
       return CATALOGUE.symptoms.map(({ id, meaning: words, example: line }) => ({ id, words, line }));
@@ -78,14 +72,7 @@ export function createDoctorServices(
     readEndpoints,
     async diagnose(target, interaction, emit, signal, before) {
       const { inspectEndpoints, inspectProfile } = await import('../doctor/inspect.ts');
-      const options = {
-        access: {},
-        interaction: remembered.wrap(interaction),
-        emit,
-        signal,
-        timeout: TIMEOUT_SECONDS,
-        before: before?.inspection,
-      };
+      const options = { ...toOptions({ interaction, emit, signal }), before: before?.inspection };
       if ('embedded' in target) {
         const running = tried();
         if (running === undefined) throw new Error(t`nothing of try runs any more`);
@@ -118,6 +105,39 @@ export function createDoctorServices(
   };
 }
 
+/** @param known the endpoints to offer if the text names none */
+async function explainPaste(io: CommandIo, text: string, known: EndpointsTarget): Promise<DoctorReport> {
+  const [{ explainText }, { listSavedClusters }, { findSavedClusters, suggestEndpoints }, steps, reader] =
+    await Promise.all([
+      import('../../doctor/explain-text.ts'),
+      import('../doctor/explain.ts'),
+      import('../../doctor/suggest-commands.ts'),
+      import('../../doctor/next-step.ts'),
+      import('../../doctor/client/read/index.ts'),
+    ]);
+  const { evidence, diagnosis } = explainText(text, { now: Date.now() });
+  const { findings, unknown } = diagnosis;
+  const saved = await listSavedClusters(io);
+  const next = steps.suggestNextSteps({ evidence, diagnosis }, saved);
+  const { nameCluster } = await import('../doctor/report.ts');
+  const report = await buildReport(io, t`Pasted text`, { evidence, diagnosis: nameCluster(diagnosis, next) }, next);
+  const [profile] = findSavedClusters(evidence, saved);
+  const endpoints = suggestEndpoints(evidence);
+  const inspectable = profile !== undefined ? { profile } : endpoints.endpoints === '' ? known : endpoints;
+  const { program } = evidence;
+  const paths = reader.CLIENTS.find((each) => each.program.id === program?.id)?.paths;
+  const hasSettings = reader.readClientConfigs(text, { knownOnly: true }).length > 0;
+  const { NOT_SHOWN } = await import('../../doctor/told/all-clear.ts');
+  const isOpen = hasSettings || program !== undefined || findings.some(({ id }) => id !== NOT_SHOWN);
+  return {
+    ...report,
+    ...(findings.length + unknown.lines.length > 0 && { inspectable }),
+    needsClient: isOpen && next.includes(steps.CHECK_CLIENT) && findings.every((each) => each.certainty === 'possible'),
+    program: program && { ...program, path: paths?.find((path) => !path.includes('*')) },
+    settings: hasSettings ? text : undefined,
+  };
+}
+
 /** @param named fills this cluster's names into commands */
 async function buildFixableReport(
   io: CommandIo,
@@ -128,6 +148,7 @@ async function buildFixableReport(
   const shown = { ...looked, diagnosis: named(looked.diagnosis) };
   const report = await buildReport(io, cluster.name, shown, []);
   const { listPages } = await import('../../doctor/fix/by-setting.ts');
+  const { pickSure } = await import('./doctor-report.ts');
   const opens = cluster.isSaved ? listPages(pickSure(looked.diagnosis.findings)) : [];
   return { ...report, fix: await chooseAppFix(shown, cluster), opens, inspection: looked };
 }
@@ -143,34 +164,8 @@ async function chooseAppFix(
   return run && { profile, ...(run !== 'replay' && { renew: run === 'renew-due' ? 'due' : 'all' }) };
 }
 
-/** Possible causes count if there is nothing better. */
-function pickSure(findings: readonly Finding[]): readonly Finding[] {
-  const sure = findings.filter(({ certainty }) => certainty !== 'possible');
-  return sure.length > 0 ? sure : findings;
-}
-
-async function buildReport(
-  { environment }: CommandIo,
-  title: string,
-  { evidence, diagnosis }: Inspection,
-  next: readonly string[],
-): Promise<DoctorReport> {
-  const [{ CATALOGUE }, { buildReportSections }, { buildMatrices }, { groupCommands }] = await Promise.all([
-    import('../../doctor/catalogue.ts'),
-    import('../../doctor/render.ts'),
-    import('../../doctor/matrix.ts'),
-    import('../../doctor/command-groups.ts'),
-  ]);
-  const input = { evidence, diagnosis, catalogue: CATALOGUE, next, environment };
-  return {
-    title,
-    findings: diagnosis.findings,
-    summary: buildReportSections({ ...input, full: false }),
-    details: buildReportSections({ ...input, full: true }),
-    commands: groupCommands(pickSure(diagnosis.findings), next, environment),
-    matrices: buildMatrices(evidence, diagnosis.findings, CATALOGUE),
-  };
-}
+const buildReport = async (io: CommandIo, title: string, inspection: Inspection, next: readonly string[]) =>
+  (await import('./doctor-report.ts')).buildReport(io, title, inspection, next);
 
 const formatTargetTitle = (target: EndpointsTarget): string =>
   target.endpoints

@@ -31,6 +31,7 @@ export const addDoctorCommand = (program: CliCommand): CliCommand =>
       'etcd-wizard doctor homelab --fix',
       'etcd-wizard doctor homelab --watch',
       'etcd-wizard doctor --client /etc/patroni/config.yml --ssh pi@db1',
+      'etcd-wizard doctor homelab --client /etc/patroni/config.yml --ssh pi@db1 --fix',
       'etcd-wizard doctor --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert root.pem --key root-key.pem --ssh pi@10.0.11.1',
       "etcd-wizard doctor --explain 'remote error: tls: bad certificate'",
       'etcd-wizard doctor homelab --bundle homelab.tgz',

@@ -1,16 +1,64 @@
-/** Finds the programs that use etcd on hosts. */
+/** Finds the programs that use etcd: on this computer, and on the hosts of a saved cluster. */
+import type { FoundClient, FoundClients } from '../../../components/doctor-services.ts';
+import { cleanLine } from '../../base/clean.ts';
+import { asWizardError, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { isWindows } from '../../base/system.ts';
+import { THIS_COMPUTER } from '../../doctor/checks.ts';
+import { findClientFiles } from '../../doctor/gather/find-clients.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { listClientHosts } from '../../handoff/places.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
-import type { Profile } from '../../profile/schema.ts';
+import { createLocalTransport } from '../../hosts/local.ts';
+import { openProfile } from '../../profile/store.ts';
+import { formatLogin, type InspectOptions, toConnectHost, withHosts } from './inspect.ts';
 
-/** The hosts under `consumers` that are not members, each once. */
-export function listConsumers({ consumers, hosts }: Profile): ConnectHost[] {
-  const all = consumers.flatMap((each) => (typeof each === 'object' ? each.hosts : []));
-  const others = all.filter(({ address }) => !hosts.some((member) => member.address === address));
-  return [...new Map(others.map(({ address, ssh }) => [address, { name: address, address, ssh }])).values()];
+/**
+ * @param ssh look only on this host
+ * @param profile also look on its members and consumers
+ * @throws WizardError if the host `ssh` cannot be inspected; other hosts become gaps
+ */
+export async function findClients(
+  io: CommandIo,
+  { profile, ssh }: { profile?: string | undefined; ssh?: string | undefined },
+  options: InspectOptions,
+): Promise<FoundClients> {
+  const known = profile === undefined ? [] : listClientHosts((await openProfile(io, profile)).profile);
+  const hosts = ssh === undefined ? known : [resolveLogin(ssh, known)];
+  const isHere = ssh === undefined && !isWindows();
+  const here = new Map(isHere ? [[THIS_COMPUTER, createLocalTransport(THIS_COMPUTER)]] : []);
+  const gaps: string[] = [];
+  const found = await withHosts(io, { hosts, here }, options, (opened) =>
+    Promise.all(
+      [...opened].map(async ([name, transport]): Promise<FoundClient[]> => {
+        const check = { host: name, check: t`clients` };
+        try {
+          if (transport instanceof WizardError) throw transport;
+          options.emit({ ...check, state: 'running' });
+          const files = await findClientFiles(transport, options.signal);
+          options.emit({ ...check, state: 'done' });
+          const host = hosts.find((each) => each.name === name);
+          return files.map(({ file, ...program }) => ({ ...program, detail: file, source: { file, ssh: host } }));
+        } catch (thrown) {
+          if (ssh !== undefined || options.signal.aborted) throw thrown;
+          gaps.push(cleanLine(t`Could not look on ${name}: ${asWizardError(thrown).message}`));
+          return [];
+        }
+      }),
+    ),
+  );
+  const shell = {
+    id: 'etcdctl',
+    name: 'etcdctl',
+    detail: 'ETCDCTL_ENDPOINTS',
+    source: { text: 'etcdctl member list' },
+  };
+  return {
+    clients: [...found.flat(), ...(ssh === undefined && io.environment.ETCDCTL_ENDPOINTS ? [shell] : [])],
+    gaps,
+  };
 }
 
-/** The host as `--ssh` takes it. */
-export function formatLogin({ address, ssh: { user, host = address, port } }: ConnectHost): string {
-  const name = host.includes(':') && port !== undefined ? `[${host}]` : host;
-  return `${user === undefined ? '' : `${user}@`}${name}${port === undefined ? '' : `:${port}`}`;
-}
+/** A host of the profile keeps its SSH settings, such as a jump host. */
+export const resolveLogin = (login: string, known: readonly ConnectHost[]): ConnectHost =>
+  known.find((host) => [host.name, formatLogin(host)].includes(login)) ?? toConnectHost(login);

@@ -1,20 +1,18 @@
 /** The doctor's plain-text menu, with the choices and services of its screens. */
 
+import { followPaste, type GuideContext, startGuide } from '../../../components/doctor-guide.ts';
 import { type DiagnoseTarget, type DoctorReport, ENDPOINT_FIELDS } from '../../../components/doctor-services.ts';
 import { toTexts } from '../../../components/lines.ts';
 import { renderChange } from '../../../components/screens/doctor-lines.ts';
 import { t } from '../../base/language.ts';
 import type { EndpointsTarget } from '../../doctor/suggest-commands.ts';
-import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import { createEventPrinter } from '../../frontends/event-printer.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { isInputEnded } from '../../frontends/plain/lines.ts';
-import { type MenuEntry, runMenu } from '../../frontends/plain/menu.ts';
+import { type Menu, type MenuEntry, runMenu } from '../../frontends/plain/menu.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
 import { createAppServices, type MenuTools } from '../app/services.ts';
-import { createInspectOptions } from './inspect-options.ts';
-
-const NO_OPTIONS = { ssh: [], timeout: 60 };
+import { advance, buildEvidenceEntry, buildGuideEntry, buildGuideMenu, createJob, printReport } from './guide-menu.ts';
 
 /** `doctor` without a target. @returns false if the input ended before a choice */
 export async function openDoctorMenu(io: CommandIo): Promise<boolean> {
@@ -28,30 +26,11 @@ export async function openDoctorMenu(io: CommandIo): Promise<boolean> {
 
 /** Log lines, symptoms, endpoints and saved clusters. */
 export async function listDoctorEntries(tools: MenuTools): Promise<MenuEntry[]> {
-  const { services, prompter } = tools;
+  const { services } = tools;
   const { doctor } = services;
   const saved = (await services.listProfiles()).filter(({ problem }) => problem === undefined);
-  let pasted: DoctorReport | undefined;
   return [
-    {
-      label: t`Paste an error`,
-      detail: t`a line, or a whole log; contacts no host`,
-      run: async () => {
-        const text = await readPastedText(prompter);
-        pasted = text.trim() === '' ? undefined : await doctor.explain(text);
-        if (pasted !== undefined) printReport(tools, pasted);
-      },
-      menu: {
-        title: t`Next step`,
-        entries: () => {
-          const { inspectable, findings = [] } = pasted ?? {};
-          pasted = undefined;
-          if (inspectable === undefined || findings.some(({ certainty }) => certainty !== 'possible')) return [];
-          const run = () => ('profile' in inspectable ? inspect(tools, inspectable) : askEndpoints(tools, inspectable));
-          return [{ label: t`Check it`, detail: t`finds out which cause it is; changes nothing`, run }];
-        },
-      },
-    },
+    { label: t`Paste an error`, detail: t`a line, or a whole log`, ...buildPasteEntry(tools) },
     {
       label: t`Choose a symptom`,
       detail: t`without a log line: lists possible causes`,
@@ -77,7 +56,51 @@ export async function listDoctorEntries(tools: MenuTools): Promise<MenuEntry[]> 
       label: name,
       detail: t`saved cluster: dials it, reads files and logs`,
     })),
+    // Last, so that the other entries keep their numbers.
+    buildTestEntry(tools, {}),
   ];
+}
+
+const buildTestEntry = (tools: MenuTools, context: GuideContext): MenuEntry => ({
+  label: t`Test a client`,
+  detail: t`with its own settings, on its host`,
+  ...buildGuideEntry(tools, () => startGuide(tools.services.doctor, context)),
+});
+
+/** Answers a pasted text, or goes on to the guide. */
+function buildPasteEntry(tools: MenuTools): Pick<MenuEntry, 'run' | 'menu'> {
+  const { doctor } = tools.services;
+  let next: Menu | undefined;
+  const follow = async (pasted: DoctorReport): Promise<Menu> => {
+    // Piped answers were written for the menu below, and expect that no host is contacted.
+    const step = tools.io.interactive ? followPaste(doctor, pasted) : undefined;
+    const stop = step && (await advance(tools, step));
+    if (stop?.kind === 'exit' && stop.profile) return buildDiagnosisEntry(tools, stop.profile, stop.report).menu;
+    if (stop !== undefined) return buildGuideMenu(tools, { stop });
+    printReport(tools, pasted);
+    const { inspectable, findings } = pasted;
+    const entries: MenuEntry[] = [];
+    const isOpen = findings.every(({ certainty }) => certainty === 'possible');
+    if (inspectable !== undefined && isOpen) {
+      const run = () => ('profile' in inspectable ? inspect(tools, inspectable) : askEndpoints(tools, inspectable));
+      entries.push({ label: t`Check it`, detail: t`finds out which cause it is; changes nothing`, run });
+    }
+    const profile = inspectable && 'profile' in inspectable ? inspectable.profile : undefined;
+    if (entries.length > 0 || tools.io.interactive) entries.push(buildTestEntry(tools, { pasted, profile }));
+    return { title: t`Next step`, entries: () => entries };
+  };
+  return {
+    async run() {
+      const text = await readPastedText(tools.prompter);
+      next = text.trim() === '' ? undefined : await follow(await doctor.explain(text));
+    },
+    menu: {
+      get title() {
+        return next?.title ?? '';
+      },
+      entries: () => next?.entries() ?? [],
+    },
+  };
 }
 
 async function askEndpoints(tools: MenuTools, known: EndpointsTarget): Promise<void> {
@@ -91,20 +114,18 @@ async function askEndpoints(tools: MenuTools, known: EndpointsTarget): Promise<v
 const inspect = async (tools: MenuTools, target: DiagnoseTarget): Promise<void> =>
   printReport(tools, await diagnose(tools, target));
 
-async function diagnose({ io, services }: MenuTools, target: DiagnoseTarget, before?: DoctorReport) {
-  const { interaction, emit, signal } = await createInspectOptions(io, NO_OPTIONS);
-  return services.doctor.diagnose(target, interaction, emit, signal, before);
+async function diagnose(tools: MenuTools, target: DiagnoseTarget, before?: DoctorReport) {
+  const { interaction, emit, signal } = await createJob(tools);
+  return tools.services.doctor.diagnose(target, interaction, emit, signal, before);
 }
 
-function printReport({ io }: MenuTools, { summary, details, matrices }: DoctorReport, full = io.flags.verbose): void {
-  const cells = io.stdout.isTTY ? Math.min(io.stdout.columns, 110) - 1 : undefined;
-  for (const line of formatDiagnosis(full ? details : summary, full ? matrices : [], cells)) io.out(line, 'as-is');
-}
-
-/** Inspects a saved cluster, then offers all evidence and the fix. */
-export function buildDiagnosisEntry(tools: MenuTools, name: string): Pick<MenuEntry, 'run' | 'menu'> {
+/** Inspects a saved cluster, then offers all evidence and the fix. @param report of an inspection that was just made */
+export function buildDiagnosisEntry(
+  tools: MenuTools,
+  name: string,
+  report?: DoctorReport,
+): Required<Pick<MenuEntry, 'run' | 'menu'>> {
   const { io, services } = tools;
-  let report: DoctorReport | undefined;
   const inspect = async (before?: DoctorReport) => {
     report = await diagnose(tools, { profile: name }, before);
     if (before !== undefined)
@@ -112,7 +133,7 @@ export function buildDiagnosisEntry(tools: MenuTools, name: string): Pick<MenuEn
     printReport(tools, report);
   };
   const fix = async (before: DoctorReport) => {
-    const { interaction } = await createInspectOptions(io, NO_OPTIONS);
+    const { interaction } = await createJob(tools);
     const renew = before.fix?.renew;
     const run = { interaction, emit: createEventPrinter(io), signal: io.signal };
     const { outcome } = await services.operate(name, { kind: 'replay', renew, fixes: before }, run);
@@ -123,10 +144,12 @@ export function buildDiagnosisEntry(tools: MenuTools, name: string): Pick<MenuEn
     menu: {
       title: t`Next step`,
       entries: () => {
-        if (report === undefined || report.findings.length === 0) return [];
+        const test = buildTestEntry(tools, { profile: name });
+        // Piped answers expect no menu after a healthy cluster.
+        if (report === undefined || report.findings.length === 0) return io.interactive ? [test] : [];
         const shown = report;
         return [
-          { label: t`All evidence`, detail: t`and all explanations`, run: async () => printReport(tools, shown, true) },
+          buildEvidenceEntry(tools, shown),
           ...(shown.fix === undefined
             ? []
             : [
@@ -137,6 +160,7 @@ export function buildDiagnosisEntry(tools: MenuTools, name: string): Pick<MenuEn
                 },
               ]),
           { label: t`Check again`, name: 'again', run: () => inspect() },
+          test,
         ];
       },
     },

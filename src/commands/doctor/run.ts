@@ -15,6 +15,11 @@ const ENDPOINTS_EXAMPLE =
 
 /** @returns 0 nothing found, 5 findings */
 export async function runDoctor(io: CommandIo, profile: string | undefined, options: DoctorOptions): Promise<number> {
+  if (options.fix && options.bundle !== undefined)
+    throw new WizardError('usage', t`Either --fix or --bundle, not both.`, {
+      why: t`A bundle records the faults, so it is written before they are fixed.`,
+      next: ['etcd-wizard doctor homelab --bundle homelab.tgz', 'etcd-wizard doctor homelab --fix'],
+    });
   if (options.client === undefined) assertOptionsFit(profile, options);
   else assertClientOptionsFit(options);
   const { endpoints, cacert, cert, key, ssh, explain, explainFile, bundle } = options;
@@ -64,13 +69,6 @@ function assertOptionsFit(profile: string | undefined, options: DoctorOptions): 
       t`Only a profile defines the intended state. Without --fix, the doctor shows commands for a manual fix.`,
       'etcd-wizard doctor homelab --fix',
     );
-  if (fix && bundle !== undefined)
-    refuse(
-      t`Either --fix or --bundle, not both.`,
-      t`A bundle records the faults, so it is written before they are fixed.`,
-      'etcd-wizard doctor homelab --bundle homelab.tgz',
-      'etcd-wizard doctor homelab --fix',
-    );
   const hasEndpoints = endpoints !== undefined || ssh.length > 0;
   if ((explain !== undefined || explainFile !== undefined) && (profile !== undefined || hasEndpoints))
     refuse(
@@ -88,8 +86,8 @@ function assertOptionsFit(profile: string | undefined, options: DoctorOptions): 
 
 /** @throws WizardError `usage` */
 function assertClientOptionsFit(options: DoctorOptions): void {
-  const { endpoints, cacert, cert, key, explain, explainFile, watch, fix, ssh } = options;
-  const others = { endpoints, cacert, cert, key, explain, 'explain-file': explainFile, watch, fix };
+  const { endpoints, cacert, cert, key, explain, explainFile, watch, ssh } = options;
+  const others = { endpoints, cacert, cert, key, explain, 'explain-file': explainFile, watch };
   const [flag] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
   if (flag === undefined && ssh.length <= 1) return;
   throw new WizardError(
@@ -107,7 +105,9 @@ async function diagnoseClient(io: CommandIo, profile: string | undefined, file: 
   const { createInspectOptions } = await import('./inspect-options.ts');
   const source = file === '-' ? { text: await readPipedConfig(io) } : { file };
   const target = { ...source, ssh: options.ssh[0], profile };
-  const { evidence, diagnosis, next } = await inspectClient(io, target, await createInspectOptions(io, options));
+  const inspectOptions = await createInspectOptions(io, options);
+  if (options.fix) return (await import('./install-client.ts')).fixClient(io, target, inspectOptions);
+  const { evidence, diagnosis, next } = await inspectClient(io, target, inspectOptions);
   return (await import('./report.ts')).printReport(io, { evidence, diagnosis, next, bundle: options.bundle });
 }
 

@@ -99,7 +99,7 @@ describe('etcd-wizard --plain with piped input', () => {
       'scrape, file-sd, targets, alerts, back',
       'hosts, routeros, dnsmasq, unbound, bind, back',
       'etcd3, back',
-      'Paste an error, Choose a symptom, Diagnose endpoints, homelab, back',
+      'Paste an error, Choose a symptom, Diagnose endpoints, homelab, Test a client, back',
     ]);
   });
 

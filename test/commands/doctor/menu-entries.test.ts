@@ -51,13 +51,19 @@ async function open(reports: DoctorReport[], { typed = [] as string[], outcome =
 }
 
 it('offers no damaged profile', async () => {
-  expect(await (await open([])).choose()).toEqual(['Paste an error', 'Choose a symptom', 'Diagnose endpoints', 'lab']);
+  expect(await (await open([])).choose()).toEqual([
+    'Paste an error',
+    'Choose a symptom',
+    'Diagnose endpoints',
+    'lab',
+    'Test a client',
+  ]);
 });
 
 it.each<[string, DoctorReport, string[]]>([
   ['nothing without a finding', EMPTY, []],
-  ['no fix for manual steps', { ...FAULTY, fix: undefined }, ['All evidence', 'Check again']],
-  ['the fix of a finding', FAULTY, ['All evidence', 'Fix', 'Check again']],
+  ['no fix for manual steps', { ...FAULTY, fix: undefined }, ['All evidence', 'Check again', 'Test a client']],
+  ['the fix of a finding', FAULTY, ['All evidence', 'Fix', 'Check again', 'Test a client']],
 ])('offers %s', async (_, report, expected) => {
   expect(await (await open([report])).choose('lab')).toEqual(expected);
 });
@@ -98,6 +104,6 @@ it.each<[DoctorReport['inspectable'], 'possible' | 'likely', object[]]>([
 it('explains no paste of blanks, and then no longer offers to check the log before it', async () => {
   const pasted = { ...EMPTY, inspectable: { profile: 'lab' } };
   const { choose, calls } = await open([pasted], { typed: ['line', '', ' ', ''] });
-  expect([await choose('Paste an error'), await choose('Paste an error')]).toEqual([['Check it'], []]);
+  expect([await choose('Paste an error'), await choose('Paste an error')]).toEqual([['Check it', 'Test a client'], []]);
   expect(calls).toEqual([['explain', 'line']]);
 });

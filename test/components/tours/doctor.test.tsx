@@ -104,7 +104,17 @@ test('the forms of the doctor are as in the file', async () => {
   );
   await tour.see('No answer');
   await tour.call(KEY.down, KEY.enter);
-  tour.open('paste', <DoctorPaste onExplain={tour.record('explain')} onBack={onBack} />, 50);
+  tour.open(
+    'paste',
+    <DoctorPaste
+      title="Paste an error or a log"
+      why="One line will do."
+      verb="explain it"
+      onSubmit={tour.record('explain')}
+      onBack={onBack}
+    />,
+    50,
+  );
   await tour.see('8 lines', 'a', paste(`1\n2\n3\n4\n5\n6\n7\n${fill(50)}\n\n`), fill(47));
   await tour.call(KEY.enter);
   await tour.see('8 lines', KEY.clear, paste('b\u200b'));

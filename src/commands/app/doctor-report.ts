@@ -1,0 +1,41 @@
+/** Formats a diagnosis for the app. */
+import type { DoctorReport } from '../../../components/doctor-services.ts';
+import { CATALOGUE } from '../../doctor/catalogue.ts';
+import { groupCommands } from '../../doctor/command-groups.ts';
+import { buildMatrices } from '../../doctor/matrix.ts';
+import { CHECK_CLIENT } from '../../doctor/next-step.ts';
+import { buildReportSections } from '../../doctor/render.ts';
+import type { ReportSection } from '../../doctor/report-sections.ts';
+import type { Finding } from '../../doctor/types.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { Inspection } from '../doctor/diagnosis.ts';
+
+/** Possible causes count if there is nothing better. */
+export function pickSure(findings: readonly Finding[]): readonly Finding[] {
+  const sure = findings.filter(({ certainty }) => certainty !== 'possible');
+  return sure.length > 0 ? sure : findings;
+}
+
+const isClientCommand = (section?: ReportSection): boolean =>
+  section?.kind === 'command' && section.text.endsWith(CHECK_CLIENT.replace('etcd-wizard', ''));
+
+/** The app tests a client by a key, so the command for it goes, with the sentence that introduces it. */
+const dropClientCommand = (sections: readonly ReportSection[]): ReportSection[] =>
+  sections.filter((section, index) => !isClientCommand(section) && !isClientCommand(sections[index + 1]));
+
+export function buildReport(
+  { environment }: CommandIo,
+  title: string,
+  { evidence, diagnosis }: Inspection,
+  next: readonly string[],
+): DoctorReport {
+  const input = { evidence, diagnosis, catalogue: CATALOGUE, next, environment };
+  return {
+    title,
+    findings: diagnosis.findings,
+    summary: dropClientCommand(buildReportSections({ ...input, full: false })),
+    details: dropClientCommand(buildReportSections({ ...input, full: true })),
+    commands: groupCommands(pickSure(diagnosis.findings), next, environment),
+    matrices: buildMatrices(evidence, diagnosis.findings, CATALOGUE),
+  };
+}

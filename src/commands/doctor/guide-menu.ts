@@ -1,0 +1,93 @@
+/** The steps of the doctor's guide as plain-text menus. */
+import type { GuideStep } from '../../../components/doctor-guide.ts';
+import type { DoctorJob, DoctorReport } from '../../../components/doctor-services.ts';
+import { cleanLine } from '../../base/clean.ts';
+import { t } from '../../base/language.ts';
+import { formatDiagnosis } from '../../frontends/doctor-text.ts';
+import type { Menu, MenuEntry } from '../../frontends/plain/menu.ts';
+import type { MenuTools } from '../app/services.ts';
+import { createInspectOptions } from './inspect-options.ts';
+
+/** Steps that wait for a choice. */
+export type Stop = Exclude<GuideStep, { kind: 'work' | 'text' }>;
+
+export async function createJob({ io, prompter }: MenuTools): Promise<DoctorJob> {
+  const { interaction, emit, signal } = await createInspectOptions(io, { ssh: [], timeout: 60 });
+  return {
+    interaction,
+    emit,
+    signal,
+    say: (text) => prompter.printText(text),
+    confirm(plan, question) {
+      prompter.print(...plan);
+      return prompter.confirm(question, false);
+    },
+  };
+}
+
+export function printReport({ io }: MenuTools, report: DoctorReport, full = io.flags.verbose): void {
+  const cells = io.stdout.isTTY ? Math.min(io.stdout.columns, 110) - 1 : undefined;
+  for (const line of formatDiagnosis(full ? report.details : report.summary, full ? report.matrices : [], cells))
+    io.out(line, 'as-is');
+}
+
+/** Does the work and asks the questions up to the next menu. @returns undefined if the user went back */
+export async function advance(tools: MenuTools, step: GuideStep): Promise<Stop | undefined> {
+  const { prompter } = tools;
+  if (step.kind === 'work') return advance(tools, await step.run(await createJob(tools)));
+  if (step.kind === 'text') {
+    prompter.print('', cleanLine(step.question));
+    prompter.printText(cleanLine(step.why));
+    const typed = await prompter.text(step.initial === '' ? '> ' : `[${cleanLine(step.initial)}]> `);
+    const text = [typed, ...prompter.takePasted()].join('\n').trim() || step.initial;
+    return text === '<' || (text === '' && !step.mayBeEmpty) ? undefined : advance(tools, step.next(text));
+  }
+  if (step.kind === 'choice') for (const each of step.intro) prompter.printText(cleanLine(each));
+  else printReport(tools, step.report);
+  return step;
+}
+
+export function buildGuideEntry(tools: MenuTools, start: () => GuideStep): Required<Pick<MenuEntry, 'run' | 'menu'>> {
+  const at: { stop?: Stop | undefined } = {};
+  return {
+    run: async () => {
+      at.stop = await advance(tools, start());
+    },
+    menu: buildGuideMenu(tools, at),
+  };
+}
+
+/** @param at where the guide stands; the menu follows it */
+export function buildGuideMenu(tools: MenuTools, at: { stop?: Stop | undefined }): Menu {
+  return {
+    get title() {
+      return at.stop?.kind === 'choice' ? cleanLine(at.stop.question) : t`Next step`;
+    },
+    entries(): MenuEntry[] {
+      const { stop } = at;
+      if (stop === undefined || stop.kind === 'exit') return [];
+      if (stop.kind === 'choice')
+        return stop.choices.map(({ label, detail, next }, index) => ({
+          label,
+          detail,
+          // One program may have several files on a host.
+          name: stop.choices.findIndex((each) => each.label === label) === index ? label : `${label} ${detail}`,
+          ...buildGuideEntry(tools, next),
+        }));
+      const actions = stop.actions.map(({ label, detail, next, replaces }): MenuEntry => {
+        const replace = async () => {
+          at.stop = (await advance(tools, next())) ?? stop;
+        };
+        return { label, detail, ...(replaces ? { run: replace } : buildGuideEntry(tools, next)) };
+      });
+      const { details, summary } = stop.report;
+      return details === summary ? actions : [...actions, buildEvidenceEntry(tools, stop.report)];
+    },
+  };
+}
+
+export const buildEvidenceEntry = (tools: MenuTools, report: DoctorReport): MenuEntry => ({
+  label: t`All evidence`,
+  detail: t`and all explanations`,
+  run: async () => printReport(tools, report, true),
+});

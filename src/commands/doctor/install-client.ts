@@ -1,0 +1,164 @@
+/** Fixes a client's CA, certificate and key with the files of a saved cluster. The client's configuration is left to the user. */
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import type { DoctorJob } from '../../../components/doctor-services.ts';
+import { cleanLine } from '../../base/clean.ts';
+import { EXIT } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { listFailures } from '../../doctor/client/diagnose-client.ts';
+import type { ClientTest } from '../../doctor/client/evidence.ts';
+import type { ClientChange } from '../../doctor/client/types.ts';
+import { reportFileChange } from '../../doctor/render-fix.ts';
+import { head, type ReportSection, text } from '../../doctor/report-sections.ts';
+import { formatDiagnosis } from '../../frontends/doctor-text.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { getInstallPlace, getOtherPlace, type InstallPlace } from '../../handoff/places.ts';
+import type { ClientFiles, ConsumerKind } from '../../handoff/types.ts';
+import type { ConnectHost } from '../../hosts/connect.ts';
+import type { AccessOptions } from '../../operations/shared/connect-options.ts';
+import { verifyLikeGo } from '../../pki/verify.ts';
+import { openProfile } from '../../profile/store.ts';
+import { writeBundle } from '../certs/run.ts';
+import { findBundle } from '../handoff/check.ts';
+import { installFiles } from '../handoff/consumers.ts';
+import { confirmAction } from '../shared/confirm.ts';
+import { type ClientInspection, type ClientTarget, inspectClient } from './client.ts';
+import { type InspectOptions, toConnectHost } from './inspect.ts';
+import { printReport } from './report.ts';
+
+/** The programs that have a hand-off of their own, by their id in the table of clients. */
+const HANDOFFS: Readonly<Record<string, ConsumerKind>> = {
+  patroni: 'patroni',
+  prometheus: 'prometheus',
+  k3s: 'k3s',
+  'kube-apiserver': 'kubeadm',
+  kubeadm: 'kubeadm',
+};
+
+/** Checks whose failure the right files cure. */
+const FILE_CHECKS = ['files', 'roles', 'key', 'protocol', 'chain', 'dates', 'client-certificate'];
+
+type FixableTest = ClientTest & { cluster: NonNullable<ClientTest['cluster']> };
+
+/** @returns the connection whose first fault is in the client's own files, if a saved cluster has the right ones */
+export function findFixable({ diagnosis: { findings, client }, tests }: ClientInspection): FixableTest | undefined {
+  const failed = client?.checks.find(({ state }) => state === 'failed')?.id ?? '';
+  const test = tests.find((each) => listFailures(each).some(({ id }) => id === findings[0]?.id));
+  if (test?.cluster === undefined || !FILE_CHECKS.includes(failed) || !findings[0]?.hosts.includes(''))
+    return undefined;
+  const { config, host, service, cluster, probes } = test;
+  const isOfCluster = probes.some(({ port }) => port.plain !== 'http');
+  // The paths inside a container are unknown, and nothing is installed as root on this computer.
+  const isOutOfReach =
+    [config.ca, config.certificate].some((file) => file?.isInContainer) || (host === undefined && service?.user);
+  return isOfCluster && !isOutOfReach ? { ...test, cluster } : undefined;
+}
+
+/** A client keeps a certificate that works: the cluster's own may have more rights. */
+function hasValidCertificate({ files: { certificate, key = certificate }, cluster, now }: FixableTest): boolean {
+  const [leaf] = certificate?.certificates ?? [];
+  if (!certificate?.text || !leaf || !cluster.caPem || certificate.denied || key?.denied) return false;
+  const verdict = verifyLikeGo({ leaf: certificate.text, roots: cluster.caPem, purpose: 'client', now });
+  return verdict.ok && key?.key?.publicKey === leaf.publicKey;
+}
+
+function choosePlace({ config, service, files }: ClientTest, cluster: string, login?: string): InstallPlace {
+  const { id, limits, reload } = config.program;
+  const kind = HANDOFFS[id];
+  const own = kind && getInstallPlace(kind, cluster);
+  if (own && (service?.user === undefined || service.group === own.group)) return own;
+  const isUnknown = service === undefined && (reload === 'rerun' || id === 'other');
+  const reader = isUnknown ? { owner: files.key?.owner ?? login } : { group: service?.group };
+  const isCombined = limits.readsKeyFromCertificate === true && config.edit({ key: '/key.pem' }).length === 0;
+  return getOtherPlace(`${cluster}-${id}`, reader, isCombined);
+}
+
+export interface InstallRequest {
+  test: FixableTest;
+  /** Absent for this computer. */
+  host: ConnectHost | undefined;
+  access: AccessOptions;
+  job: Pick<DoctorJob, 'interaction' | 'signal' | 'confirm'>;
+}
+
+/**
+ * Shows the plan, and installs the files once it is confirmed.
+ * @returns what the user has to change in the client's configuration; undefined if the plan was declined
+ */
+export async function installClientFiles(io: CommandIo, request: InstallRequest): Promise<ReportSection[] | undefined> {
+  const { test, host, access, job } = request;
+  const { name } = test.cluster;
+  const { profile } = await openProfile(io, name);
+  const kind = HANDOFFS[test.config.program.id];
+  const bundle = await findBundle(io, profile, quote(name), kind ?? 'etcdctl', { format: '', check: false });
+  const { client } = bundle;
+  const isCaOnly = host !== undefined && hasValidCertificate(test);
+  const rights = isCaOnly ? [] : [t`With these files, it can use ${profile.name} as the client "${client}".`];
+  if (host === undefined) {
+    const out = join(io.environment.HOME ?? homedir(), `etcd-${profile.name}-${client}`);
+    const files = { ca: join(out, 'ca.pem'), cert: join(out, `${client}.pem`), key: join(out, `${client}-key.pem`) };
+    const plan = [`${t`this computer`}:`, ...Object.values(files).map((path) => `  ${path}`), ...rights];
+    if (!(await job.confirm(plan, t`Write these files?`))) return undefined;
+    await writeBundle(io, name, { client, out, force: true });
+    return describeChange(test, files, false);
+  }
+  const place = choosePlace(test, profile.name, host.ssh.user);
+  const plan: string[] = [];
+  const { changed } = await installFiles(
+    { ...io, signal: job.signal, err: (line) => void plan.push(line) },
+    { profile, kind: test.config.program.id, bundle, settings: undefined, hosts: [host], place, isCaOnly },
+    access,
+    { interaction: job.interaction, confirm: (question) => job.confirm([...plan, ...rights], question) },
+  );
+  return changed === 'declined' ? undefined : describeChange(test, place.files, isCaOnly);
+}
+
+function describeChange(test: ClientTest, { ca, cert, key }: ClientFiles, isCaOnly: boolean): ReportSection[] {
+  const { config, host, file, service } = test;
+  const wanted = { ca, ...(!isCaOnly && { certificate: cert, ...(key !== cert && { key }) }) };
+  const change: ClientChange = {
+    ...Object.fromEntries(
+      Object.entries(wanted).filter(([role, path]) => config[role as keyof typeof wanted]?.path !== path),
+    ),
+    ...(config.endpoints.some(({ url }) => url.startsWith('http:')) && { scheme: 'https' }),
+  };
+  const isDone = Object.keys(change).length === 0;
+  const edits = isDone ? [] : config.edit(change);
+  const { name, reload } = config.program;
+  const place = cleanLine([host, file].filter((each) => each !== undefined).join(':'));
+  const restart = reload === 'restart' ? service?.restart : undefined;
+  const step = file === undefined ? t`Now change the client’s settings:` : t`Now change ${place}:`;
+  return [
+    head('ok', t`The files are installed.`),
+    text(isDone ? t`The client’s settings already name them.` : step),
+    ...(isDone || edits.length > 0 ? [] : Object.values(wanted).map((path) => text(path))),
+    ...reportFileChange({ words: [], commands: [], edits, ...(restart && { restart }) }),
+    ...(reload === 'restart' && restart === undefined ? [text(t`Then restart ${name}.`)] : []),
+  ];
+}
+
+/** `doctor --client FILE --fix`. @returns 0 if the client's settings work afterwards, otherwise 5 */
+export async function fixClient(io: CommandIo, target: ClientTarget, options: InspectOptions): Promise<number> {
+  const host = typeof target.ssh === 'string' ? toConnectHost(target.ssh) : target.ssh;
+  const before = await inspectClient(io, target, options);
+  const test = findFixable(before);
+  if (test === undefined) {
+    const code = await printReport(io, before);
+    if (code !== EXIT.ok)
+      io.err(t`No automatic fix is available. --fix installs a saved cluster’s CA, certificate and key.`);
+    return code;
+  }
+  io.err(`✗ ${before.diagnosis.findings[0]?.title}`);
+  const confirm = (plan: readonly string[], question: string) => {
+    for (const line of plan) io.err(line);
+    return confirmAction(io, question);
+  };
+  const left = await installClientFiles(io, { test, host, access: options.access, job: { ...options, confirm } });
+  if (left === undefined) io.err(t`Nothing was changed.`);
+  const now = left === undefined ? before : await inspectClient(io, target, options);
+  for (const line of formatDiagnosis(left ?? [], [])) (io.flags.json ? io.err : io.out)(line, 'as-is');
+  // The fault remains until the user has changed the settings; another fix for it would only confuse.
+  const isPending = left !== undefined && now.diagnosis.findings[0]?.id === before.diagnosis.findings[0]?.id;
+  return isPending && !io.flags.json ? EXIT.findings : printReport(io, now);
+}
