@@ -78,11 +78,12 @@ function renderBody(
       .split('\n')
       .flatMap((each) => splitCommand(each, commandCells - indent - 4))
       .map(copied);
-  if (passage.kind === 'code') return passage.text.split('\n').map(copied);
+  if (passage.kind === 'code') return passage.text.split('\n').map((each) => line(' ', span(each, 'accent')));
   if (passage.kind === 'link')
     return passage.url.length <= commandCells - indent - 2
       ? [copied(passage.url)]
       : paragraph(passage.text, cells - 2, { indent: indent + 2 });
+  if (passage.isOneLine && width(passage.text) + indent < commandCells) return [line(' '.repeat(indent), passage.text)];
   return paragraph(passage.text, cells - 2, {
     indent,
     role: passage.quiet ? 'dim' : undefined,

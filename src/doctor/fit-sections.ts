@@ -21,7 +21,8 @@ function toText(section: ReportSection): string {
 
 /** A command counts as one line, however long it is. */
 function countLines(section: ReportSection): number {
-  const isWrapped = section.kind === 'head' || section.kind === 'text' || section.kind === 'more';
+  const isWrapped =
+    section.kind === 'head' || section.kind === 'more' || (section.kind === 'text' && !section.isOneLine);
   const hang = section.kind === 'text' && section.item !== undefined ? displayWidth(section.item) + 1 : 0;
   const rows = toText(section).split('\n');
   return isWrapped ? rows.flatMap((row) => wrap(row, TEXT_CELLS - hang)).length : rows.length;

@@ -2,9 +2,10 @@
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import { CATALOGUE } from './catalogue.ts';
+import { CLIENTS } from './client/read/clients.ts';
 import type { Evidence, LogLine } from './evidence.ts';
 import { findCause } from './finding.ts';
-import { findSavedClusters, type SavedCluster, suggestCommands } from './suggest-commands.ts';
+import { ASK_FOR_TARGET, findSavedClusters, type SavedCluster, suggestCommands } from './suggest-commands.ts';
 import { NOT_SHOWN } from './told/all-clear.ts';
 import type { Certainty, Diagnosis, Family } from './types.ts';
 
@@ -38,13 +39,21 @@ const isOfClient = (line: LogLine): boolean =>
 const isOfMember = (line: LogLine): boolean =>
   line.port === 'peer' || (line.program === 'etcd' && line.level !== 'info' && !rejectsClient(line));
 
-function isAboutClient({ evidence: { lines, manager }, diagnosis }: Explained): boolean {
+function isAboutClient({ evidence: { lines, manager, program: client }, diagnosis }: Explained): boolean {
   const [first] = diagnosis.findings;
+  const hasClient = client !== undefined || lines.some(isOfClient);
   if (first === undefined || first.id === NOT_SHOWN)
-    return lines.some(isOfClient) || (manager === undefined && lines.every(({ program }) => program !== 'etcd'));
+    return hasClient || (manager === undefined && lines.every(({ program }) => program !== 'etcd'));
   const family = findCause(CATALOGUE.causes, first.id)?.family;
   if (!OF_CONNECTION.some((each) => each === family) || lines.some(isOfMember)) return false;
-  return first.certainty === 'possible' || lines.some(isOfClient);
+  return first.certainty === 'possible' || hasClient;
+}
+
+/** With the file where the program usually has its settings. A tool has them in its command line. */
+function suggestClientCheck({ program }: Evidence): string {
+  const client = CLIENTS.find((each) => each.program.id === program?.id);
+  if (client?.program.reload === 'rerun' && !client.isLibrary) return 'etcd-wizard doctor --client -';
+  return client?.paths[0] === undefined ? CHECK_CLIENT : `etcd-wizard doctor --client ${client.paths[0]}`;
 }
 
 /** Commands for a pasted text, best first. Only a test with a client's own settings says why that client fails. */
@@ -55,7 +64,7 @@ export function suggestNextSteps(explained: Explained, saved: readonly SavedClus
   const watches = evidence.lines.some(rejectsClient)
     ? findSavedClusters(evidence, saved).map((name) => `etcd-wizard doctor ${quote(name)} --watch`)
     : [];
-  return [...watches, CHECK_CLIENT, ...inspections];
+  return [...watches, suggestClientCheck(evidence), ...inspections.filter((each) => each !== ASK_FOR_TARGET)];
 }
 
 export const isFoundClient = (step: string): boolean => / --client .* --ssh /.test(step);
@@ -64,7 +73,10 @@ export const isFoundClient = (step: string): boolean => / --client .* --ssh /.te
 export function explainNextStep(step: string, answer: Certainty | 'clear' = 'possible'): string {
   if (step.startsWith('etcd-wizard adopt '))
     return t`To read this cluster into a profile, so that etcd-wizard can fix and change it (changes nothing on its hosts)`;
-  if (step.endsWith(' --watch')) return t`To see which client is rejected and why, run this, then the client:`;
+  if (/ --watch\b/.test(step))
+    return answer === 'clear'
+      ? t`If it still fails, run this, then the client, to see what etcd logs:`
+      : t`To see which client is rejected and why, run this, then the client:`;
   if (step.endsWith(' --client -')) return t`To test the client itself, run this and paste its command line:`;
   if (isFoundClient(step)) return t`To test a client that was found on the host:`;
   if (!step.includes(' --client '))

@@ -10,6 +10,7 @@ const LOOKS = [
   /^openssl (?:x509|verify|s_client|crl|crl2pkcs7|pkcs7|pkey|sha256)\b(?!.* -out )/,
   /^etcdctl (?:--(?:user(?:name)?|endpoints|cacert|cert|key) \S+ |--\S+ )*(?:endpoint|get|watch|cluster-health|(?:member|alarm|user|role) list|(?:user|role) get|auth status|version)\b/,
   /^(?:etcdutl (?:snapshot status|version)|go version|helm list|juju status|apt-cache|kubeadm (?:certs check-expiration|config images list))\b/,
+  /^etcd-wizard (?:doctor(?!.* --(?:fix|bundle))|health|plan)\b/,
   /^[\w-]+ --(?:version|help)$/,
   /^(?:firewall-cmd --list|ufw status|nft list|iptables (?:-t \w+ )?-S|aws ec2 describe-|ansible-inventory|pd-ctl -u \S+ (?:health|member)$|w32tm \/query|Get-|Resolve-)/,
   /^curl(?!.* (?:-[a-zA-Z]*[XdoOTF]|--(?:data|request|output|upload))) /,

@@ -1,17 +1,18 @@
 /** Report sections for a client that was tested with its own settings. */
-import { formatList } from '../base/format.ts';
+import { formatCount, formatSome } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { head, type ReportSection, text } from './report-sections.ts';
+import { head, type ReportSection, text, verbatim } from './report-sections.ts';
 import type { ClientSummary, Finding } from './types.ts';
 
 const formatFile = ({ host, file }: { host?: string; file?: string }): string =>
   [host, file].filter((each) => each !== undefined).join(':');
 
 /** "db1:/etc/patroni/config.yml, line 14:  cacert: /etc/ssl/old-ca.pem" */
-export function formatSource(source: NonNullable<Finding['source']>): string {
+export function reportSource(source: NonNullable<Finding['source']>, label?: string): ReportSection[] {
   const line = source.line === undefined ? '' : t`line ${source.line}`;
   const place = [formatFile(source), line].filter((each) => each !== '').join(', ');
-  return [place, source.text ?? ''].filter((each) => each !== '').join(':  ');
+  const parts = [place, source.text ?? ''].filter((each) => each !== '');
+  return parts.length === 0 ? [] : [verbatim(parts.join(':  '), label)];
 }
 
 const listChecks = ({ checks }: ClientSummary, state: ClientSummary['checks'][number]['state']): string[] =>
@@ -20,16 +21,27 @@ const listChecks = ({ checks }: ClientSummary, state: ClientSummary['checks'][nu
 export const reportAssumptions = ({ assumptions }: ClientSummary): ReportSection[] =>
   assumptions.map((each) => text(each));
 
-/** Says what was tested, since a skipped check proves nothing. */
-export function reportWorkingClient(client: ClientSummary): ReportSection[] {
-  const { name, host, endpoints, checks } = client;
-  const passed = listChecks(client, 'passed').length;
-  const skipped = listChecks(client, 'skipped');
-  const targets = formatList(endpoints);
+/** @param hasGaps a check that applies could not run, so the settings may still be wrong */
+export function reportWorkingClient(client: ClientSummary, hasGaps: boolean): ReportSection[] {
+  const { name, host, endpoints } = client;
+  const passed = formatCount(listChecks(client, 'passed').length, 'check');
+  const targets = formatSome(endpoints);
   return [
-    head('ok', t`${name}’s settings work: ${passed} of ${checks.length} checks passed.`),
+    hasGaps
+      ? head('unknown', t`No fault found in ${name}’s settings, but they were not fully tested.`)
+      : head('ok', t`${name}’s settings work: ${passed} passed.`),
     text(host === undefined ? t`Tested ${targets} from this computer.` : t`Tested ${targets} from ${host}.`),
-    ...(skipped.length === 0 ? [] : [text(t`Skipped: ${skipped.join('; ')}.`)]),
+  ];
+}
+
+/** From the shortest form to the fullest. A skipped check proves nothing, so those come first. */
+export function listCheckForms(client: ClientSummary): ReportSection[][] {
+  const skipped = listChecks(client, 'skipped');
+  const named = skipped.length === 0 ? [] : [text(t`Skipped: ${skipped.join(', ')}.`)];
+  return [
+    skipped.length === 0 ? [] : [text(t`Skipped: ${formatCount(skipped.length, 'check')}.`)],
+    named,
+    [text(t`Passed: ${listChecks(client, 'passed').join(', ')}.`), ...named],
   ];
 }
 

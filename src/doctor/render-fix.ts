@@ -2,25 +2,32 @@
 import { t } from '../base/language.ts';
 import { describePlaceholders, isComplete } from './placeholders.ts';
 import { groupByEffect } from './read-only.ts';
-import { code, command, type ReportSection, text } from './report-sections.ts';
+import { code, command, type ReportSection, text, verbatim } from './report-sections.ts';
 import type { Edit, SelectedFix } from './types.ts';
 
+interface Layout {
+  label?: string;
+  /** One line for each replacement, however long. */
+  isCompact?: boolean;
+}
+
 /** New lines at the same place share one instruction. */
-const reportEdits = (edits: readonly Edit[], label?: string): ReportSection[] =>
-  edits.flatMap(({ line, old, text: added }, index) => {
+const reportEdits = (edits: readonly Edit[], { label, isCompact }: Layout): ReportSection[] =>
+  edits.flatMap(({ line, old, text: added, result }, index) => {
     if (old === undefined) {
       const before = edits[index - 1];
       const continues = before !== undefined && before.old === undefined && before.line === line;
       return [...(continues ? [] : [text(t`Add after line ${line}:`, label)]), code(added, label)];
     }
-    if (added === '') return [text(t`In line ${line}, remove ${old.trim()}`, label)];
-    return [text(t`In line ${line}, replace ${old.trim()} with:`, label), code(added, label)];
+    if (added === '') return [verbatim(t`In line ${line}, remove ${old.trim()}`, label)];
+    if (result !== undefined && !isCompact) return [text(t`Change line ${line} to:`, label), code(result, label)];
+    return [verbatim(t`In line ${line}, replace ${old} with ${added}`, label)];
   });
 
 /** The changes to a client's file, and what makes the client read them. */
-export const reportFileChange = ({ edits = [], restart }: SelectedFix, label?: string): ReportSection[] => [
-  ...reportEdits(edits, label),
-  ...(restart === undefined ? [] : [{ ...command(restart, label), item: t`Then:` }]),
+export const reportFileChange = ({ edits = [], restart }: SelectedFix, layout: Layout = {}): ReportSection[] => [
+  ...reportEdits(edits, layout),
+  ...(restart === undefined ? [] : [{ ...command(restart, layout.label), item: t`Then:` }]),
 ];
 
 /** A command with an unknown value is text: only complete ones look ready to run. */
@@ -32,5 +39,5 @@ export const reportFix = (fix: SelectedFix): ReportSection[] => [
   ...groupByEffect(fix.commands).flatMap(({ isReadOnly, commands }) =>
     commands.map((each) => reportCommand(each, isReadOnly ? 'inspect' : 'change')),
   ),
-  ...reportFileChange(fix, 'change'),
+  ...reportFileChange(fix, { label: 'change' }),
 ];

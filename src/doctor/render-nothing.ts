@@ -6,7 +6,7 @@ import { showsHealth } from './told/all-clear.ts';
 
 /** States how much was checked: a clean result from three lines means little. */
 export function reportNothingFound({ evidence, diagnosis }: ReportInput): ReportSection[] {
-  if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client);
+  if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client, diagnosis.gaps.length > 0);
   if (evidence.door === 'lines') {
     const count = evidence.lines.reduce((sum, each) => sum + each.count, 0);
     const rest = diagnosis.harmless.length > 0 ? t`, apart from harmless messages` : '';

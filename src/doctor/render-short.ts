@@ -6,7 +6,7 @@ import { describeProcedure } from './fix/procedures.ts';
 import { CHECK_CLIENT, explainNextStep, isFoundClient } from './next-step.ts';
 import { isComplete } from './placeholders.ts';
 import { looksOnly } from './read-only.ts';
-import { formatSource, reportAssumptions } from './render-client.ts';
+import { listCheckForms, reportAssumptions, reportSource } from './render-client.ts';
 import { reportCommand, reportFileChange } from './render-fix.ts';
 import { reportNothingFound } from './render-nothing.ts';
 import { BLANK, command, head, more, quoted, type ReportInput, type ReportSection, text } from './report-sections.ts';
@@ -16,7 +16,7 @@ import type { Finding } from './types.ts';
 
 const MAX_CANDIDATES = 3;
 /** A longer fact gives way to the fix. */
-const FACT_LINES = 3;
+const FACT_LINES = 4;
 const SHORT_PASTE = 3;
 
 export function buildShortAnswer(input: ReportInput): ReportSection[] {
@@ -33,7 +33,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   const { certainty, source, evidence } = finding;
   const { findings, client } = input.diagnosis;
   const others = findings.filter((each) => each !== finding && each.certainty !== 'possible' && !each.under);
-  const facts = listBeginnings(evidence[0] ?? '').map((each) => (each === '' ? [] : [quoted(each)]));
+  const facts = listFactForms(evidence[0]).map((each) => [quoted(each)]);
   const { least, partial, whole, look } = listFixForms(finding, input.fixCommand);
   // The doctor without a target is no check of this finding.
   const isConfirmable = certainty === 'possible' || (certainty === 'likely' && input.next?.[0] !== ASK_FOR_TARGET);
@@ -49,7 +49,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   return fitSections(
     {
       title: [reportTitle(finding)],
-      source: source === undefined ? [] : [quoted(formatSource(source))],
+      source: source === undefined ? [] : reportSource(source),
       fact: [],
       assumptions: client === undefined ? [] : reportAssumptions(client),
       gap: [],
@@ -57,11 +57,13 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
       fix: isOpen ? [] : least.sections,
       next: isOpen ? next : [],
       others: [],
-      more: footer(least.rest),
+      // A client's exact fix and its reason matter more than this line.
+      more: source === undefined ? footer(least.rest) : [],
     },
     [
       ...facts.filter((fact) => countSectionLines(fact) <= factLines).map((fact) => ({ fact })),
-      { fix: least.sections },
+      { more: footer(least.rest) },
+      isOpen && { fix: least.sections },
       ...partial.map((fix) => ({ fix })),
       ...facts.map((fact) => ({ fact })),
       others[0] && { others: [text(t`Also: ${formatTitle(others[0])}`)] },
@@ -73,6 +75,10 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
     ],
   );
 }
+
+/** Remarks in parentheses, such as fingerprints, go first. One that names a file says where the fault is. */
+const listFactForms = (fact: string | undefined): string[] =>
+  fact === undefined ? [] : [...listBeginnings(fact.replace(/ \([^()/]*\)|（[^（）/]*）/g, '')), fact];
 
 function formatTitle({ title, hosts, source }: Finding): string {
   const unnamed = source === undefined ? hosts.filter((host) => host !== '' && !title.includes(host)) : [];
@@ -103,30 +109,39 @@ interface FixForms {
 
 /** Commands that change something appear only with all the words around them, and all together. */
 function listFixForms(finding: Finding, fixCommand: string | undefined): FixForms {
-  const { words, commands, edits = [] } = finding.fix;
+  const { words, commands } = finding.fix;
   const say = (...steps: string[]) => (steps.length === 0 ? [] : [text(t`Fix: ${steps.join(' ')}`)]);
   const approach = describeProcedure(finding);
   const beginnings = approach === undefined ? words.slice(0, 1).flatMap(listBeginnings) : [approach];
   const first = say(...beginnings.slice(0, 1));
-  const rest = approach === undefined ? t`All steps and details` : t`Read all steps before you start`;
+  const rest = approach === undefined ? t`All steps` : t`Read all steps before you start`;
   if (fixCommand !== undefined) {
     const run = { ...command(fixCommand), item: t`Or let the wizard do it:` };
-    const [sections = [run], ...partial] = beginnings.map((each) => [...say(each), run]);
+    const sections = [{ ...run, item: t`Fix:` }];
+    const partial = beginnings.map((each) => [...say(each), run]);
     return { least: { sections, rest }, partial, whole: { sections: partial.at(-1) ?? sections, rest }, look: [] };
   }
   const changes = commands.filter((each) => !looksOnly(each));
   // In a procedure the checks between the changes are steps, too; only the full report tells them apart.
   const isSeparable = approach === undefined || changes.length === 0 || changes.length === commands.length;
-  const isNeeded = approach !== undefined || words.length === 0 || edits.length > 0;
+  const isNeeded = approach !== undefined || words.length === 0 || finding.source !== undefined;
   const shown = isNeeded || changes.every(isComplete) ? changes : [];
-  const all = [...say(...words), ...shown.map((each) => reportCommand(each)), ...reportFileChange(finding.fix)];
-  // A client's fix is exact and of no use in part.
-  const isExact = finding.source !== undefined || words.length === 0;
+  const all = [...say(...words), ...shown.map((each) => reportCommand(each))];
+  const looks = changes.length === 0 && approach === undefined ? commands.filter(isComplete) : [];
+  if (finding.source !== undefined || words.length === 0) {
+    // A client's fix is exact, and of no use in part.
+    const exact = (isCompact: boolean) => ({
+      sections: [...all, ...reportFileChange(finding.fix, { isCompact })],
+      rest: t`Details`,
+    });
+    return { least: exact(true), partial: [], whole: exact(false), look: looks };
+  }
+  const least = { sections: first, rest };
   return {
-    least: isExact && approach === undefined ? { sections: all, rest: t`Details` } : { sections: first, rest },
-    partial: isExact ? [] : beginnings.slice(1).map((each) => say(each)),
-    whole: isSeparable ? { sections: all, rest: shown === changes ? t`Details` : rest } : { sections: first, rest },
-    look: changes.length === 0 && approach === undefined ? commands.filter(isComplete) : [],
+    least,
+    partial: beginnings.slice(1).map((each) => say(each)),
+    whole: isSeparable ? { sections: all, rest: shown === changes ? t`Details` : rest } : least,
+    look: looks,
   };
 }
 
@@ -206,6 +221,7 @@ function answerNothingFound(input: ReportInput): ReportSection[] {
   return fitSections(
     {
       title: reportNothingFound(input),
+      checks: [],
       assumptions: client === undefined ? [] : reportAssumptions(client),
       note: [],
       gap: countGaps(input),
@@ -217,6 +233,7 @@ function answerNothingFound(input: ReportInput): ReportSection[] {
     [
       ...clients.map((_, index) => ({ clients: clients.slice(0, index + 1) })),
       { gap: reportGaps(input) },
+      ...(client === undefined ? [] : listCheckForms(client).map((checks) => ({ checks }))),
       past[0] !== undefined && { note: [text(t`No longer so: ${past[0]}`)] },
       calm && { note: [text(t`Usually harmless: ${calm.title}.`)] },
       { blank: [BLANK] },

@@ -6,7 +6,7 @@ import { unique } from '../base/unique.ts';
 import { formatChange } from './changes/explain.ts';
 import { explainNextStep } from './next-step.ts';
 import { observeLines } from './observe.ts';
-import { formatSource, reportClientDetails } from './render-client.ts';
+import { reportClientDetails, reportSource } from './render-client.ts';
 import { reportFix } from './render-fix.ts';
 import { reportNothingFound } from './render-nothing.ts';
 import { buildShortAnswer } from './render-short.ts';
@@ -93,10 +93,12 @@ const isEmpty = ({ findings, unknown }: Diagnosis): boolean => findings.length =
 
 function reportFinding(finding: Finding, catalogue: Catalogue): ReportSection[] {
   const follows = finding.under !== undefined;
-  const where = finding.source === undefined ? formatHosts(finding.hosts) : formatSource(finding.source);
+  const { source } = finding;
+  const where = formatHosts(finding.hosts.filter((host) => source === undefined || host !== ''));
   return [
     head(follows ? 'warn' : 'bad', finding.title, follows ? 'consequence' : finding.certainty),
     ...(where === '' ? [] : [text(where, 'where')]),
+    ...(source === undefined ? [] : reportSource(source, 'where')),
     ...reportFix(finding.fix),
     ...finding.evidence.map((each) => text(each, 'evidence')),
     text(finding.explanation, 'why'),

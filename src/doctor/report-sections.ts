@@ -21,10 +21,10 @@ export type ReportSection =
   /** Heading. `word` at its end: the certainty. */
   | { kind: 'head'; mark: 'bad' | 'warn' | 'unknown' | 'ok' | 'note'; text: string; word?: string }
   /** Wrapped text. Sections with the same label are grouped under it. */
-  | { kind: 'text'; label?: string; text: string; item?: string; quiet?: boolean; isQuoted?: true }
+  | { kind: 'text'; label?: string; text: string; item?: string; quiet?: boolean; isQuoted?: true; isOneLine?: true }
   /** Never wrapped, so that it can be copied. `item` stands before it. */
   | { kind: 'command'; label?: string; text: string; item?: string }
-  /** Lines for a file: never wrapped, and their indentation is kept. */
+  /** Lines for a file: never wrapped, and without a margin, so that their indentation is exact. */
   | { kind: 'code'; label?: string; text: string }
   /** Shown whole, to be opened; where it is too wide its words, to be typed. */
   | { kind: 'link'; label?: string; text: string; url: string }
@@ -47,6 +47,12 @@ export const text = (words: string, label?: string, quiet = false): TextSection 
 });
 /** Text from a host or a paste, which is shown as it is. */
 export const quoted = (words: string): TextSection => ({ ...text(words), isQuoted: true });
+/** Names a setting or a path, which a line break would spoil. Like a command, it counts as one line. */
+export const verbatim = (words: string, label?: string): TextSection => ({
+  ...text(words, label),
+  isQuoted: true,
+  isOneLine: true,
+});
 export const more = (words: string): ReportSection => ({ kind: 'more', text: words });
 export const BLANK: ReportSection = { kind: 'blank' };
 export const command = (words: string, label?: string): Extract<ReportSection, { kind: 'command' }> => ({

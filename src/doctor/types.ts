@@ -127,6 +127,8 @@ export interface Edit {
   old?: string;
   /** '' removes `old`. */
   text: string;
+  /** The whole line after a replacement, if it holds nothing but this setting. */
+  result?: string;
 }
 
 /** Kinds of fixes that can cost data or the quorum if a step is skipped. */

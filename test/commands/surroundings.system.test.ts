@@ -33,7 +33,7 @@ describe('standard output that closes or is full', () => {
     await writeFile(at('etcd.log'), `${JSON.stringify(line)}\n`.repeat(400));
     const { stdout, code } = await home.shell('cat etcd.log | $W doctor --explain - | head -1');
     expect(code).toBe(0);
-    expect(stdout).toContain('(proved)');
+    expect(stdout).toMatch(/^✗ A peer’s certificate .*\n$/);
   });
 
   it('ends health --watch silently', async () => {

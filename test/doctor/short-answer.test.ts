@@ -72,6 +72,17 @@ describe('every answer', () => {
   });
 });
 
+it.each([
+  [
+    'patroni: Failed to get list of machines from https://db1:2379/v3: certificate verify failed',
+    '/etc/patroni/config.yml',
+  ],
+  ['$ etcdctl endpoint health\nError: context deadline exceeded', '-'],
+  ['remote error: tls: bad certificate', 'FILE'],
+])('the next step for %j tests that client', (text, file) => {
+  expect(suggestNextSteps(explainText(text), [])[0]).toBe(`etcd-wizard doctor --client ${file}`);
+});
+
 describe('the answer for a client', () => {
   const client: ClientSummary = {
     id: 'patroni',
@@ -92,12 +103,12 @@ describe('the answer for a client', () => {
     certainty: 'proved',
     hosts: [''],
     source: { host: 'db1', file: '/etc/patroni/config.yml', line: 14, text: 'cacert: /etc/ssl/old-ca.pem' },
-    evidence: ['That file holds "Old Lab CA", but etcd’s certificate was signed by "homelab CA".'],
+    evidence: ['That file holds "Old CA", but etcd’s certificate was signed by "Lab CA".'],
     explanation: 'A client accepts only certificates that its CA has signed.',
     fix: {
-      words: [],
+      words: ['Use the CA that signed etcd’s certificate.'],
       commands: [],
-      edits: [{ line: 14, old: '/etc/ssl/old-ca.pem', text: '/etc/patroni/etcd/ca.pem' }],
+      edits: [{ line: 14, old: '/etc/ssl/old-ca.pem', text: '/etc/etcd/ca.pem', result: '  cacert: /etc/etcd/ca.pem' }],
       restart: 'sudo systemctl restart patroni',
     },
   };
@@ -121,10 +132,10 @@ describe('the answer for a client', () => {
     expect(show([finding], [])).toMatchInlineSnapshot(`
       "✗ Patroni trusts the wrong CA
         db1:/etc/patroni/config.yml, line 14:  cacert: /etc/ssl/old-ca.pem
-        That file holds "Old Lab CA", but etcd’s certificate was signed by "homelab
-        CA".
-        In line 14, replace /etc/ssl/old-ca.pem with:
-          /etc/patroni/etcd/ca.pem
+        That file holds "Old CA", but etcd’s certificate was signed by "Lab CA".
+        Fix: Use the CA that signed etcd’s certificate.
+        Change line 14 to:
+        cacert: /etc/etcd/ca.pem
         Then: sudo systemctl restart patroni
         Details: --verbose"
     `);
@@ -132,8 +143,9 @@ describe('the answer for a client', () => {
 
   it('says what was tested, skipped and assumed if the settings work', () => {
     expect(show([], ASSUMED)).toMatchInlineSnapshot(`
-      "✓ Patroni’s settings work: 1 of 2 checks passed.
+      "✓ Patroni’s settings work: 1 check passed.
         Tested https://10.0.11.1:2379 from db1.
+        Passed: Files are readable.
         Skipped: A request succeeds.
         Assumed that tls_ca (line 4) is the CA file.
 
@@ -148,13 +160,13 @@ describe('the answer for a client', () => {
   it('lists settings and checks in the full report', () => {
     expect(show([finding], [], true)).toMatchInlineSnapshot(`
       "✗ Patroni trusts the wrong CA  (proved)
-        where     db1:/etc/patroni/config.yml, line 14:  cacert:
-                  /etc/ssl/old-ca.pem
-        change    In line 14, replace /etc/ssl/old-ca.pem with:
-                    /etc/patroni/etcd/ca.pem
+        where     db1:/etc/patroni/config.yml, line 14:  cacert: /etc/ssl/old-ca.pem
+        fix       Use the CA that signed etcd’s certificate.
+        change    Change line 14 to:
+        cacert: /etc/etcd/ca.pem
                   Then: sudo systemctl restart patroni
-        evidence  That file holds "Old Lab CA", but etcd’s certificate was signed
-                  by "homelab CA".
+        evidence  That file holds "Old CA", but etcd’s certificate was signed by
+                  "Lab CA".
         why       A client accepts only certificates that its CA has signed.
 
       · Patroni’s settings in db1:/etc/patroni/config.yml

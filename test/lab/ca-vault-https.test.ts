@@ -149,7 +149,7 @@ describeVault('Vault over https with an AppRole and its CA in a file', () => {
     await vault.open(SECURE);
     expect((await state()).split('\n')[0]).toBe(renewed);
     expect(await host.sh('journalctl -u etcd-wizard-renewal')).toContain('does not answer');
-    for (const command of [['plan'], ['certs', 'list'], ['doctor']]) {
+    for (const command of [['plan'], ['certs', 'list'], ['doctor', '--verbose']]) {
       const { stdout, stderr } = await lab.run([...command, own]);
       expect(stdout + stderr, command.join(' ')).toMatch(
         /alone could not renew its certificates by itself[\s\S]*does not\s+answer/,

@@ -184,7 +184,7 @@ describe('notify', () => {
     const messages = await readNew();
     expect(messages.map(({ from }) => from).sort()).toEqual([hosts[0]?.address, third.address]);
     expect(messages.map(({ message, title }) => title + message).join('\n')).toContain('The disk of pi3 is read-only');
-    expect((await lab.run(['doctor', 'homelab'])).stdout).toContain('is read-only');
+    expect((await lab.run(['doctor', 'homelab', '--verbose'])).stdout).toContain('is read-only');
     await mountAgain();
     await third.sh('systemctl start etcd');
     await watch(7, hosts);

@@ -99,7 +99,7 @@ describe('a revoked client', () => {
   it('keeps nobody else out once a replay has put back a list that was deleted everywhere', async () => {
     await Promise.all(lab.hosts.map((host) => host.sh('rm /etc/etcd/revoked.crl')));
     expect(await listAccepting('found')).toEqual([]);
-    const { stdout } = await lab.run(['doctor', 'homelab']);
+    const { stdout } = await lab.run(['doctor', 'homelab', '--verbose']);
     expect(stdout).toContain('The revocation list cannot be read');
     await run('replay', 'homelab', '--yes');
     expect([await listAccepting('lost'), await listAccepting('found')]).toEqual([[], ALL]);

@@ -97,7 +97,7 @@ try {
   await sleep(5000);
   await take('fault');
   await screen.press('d');
-  await screen.shows(/proved[\s\S]*esc back/, 60_000);
+  await screen.shows(/press e[\s\S]*esc back/, 60_000);
   await take('doctor');
 } finally {
   await screen.close();

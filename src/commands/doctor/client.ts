@@ -7,6 +7,7 @@ import { asWizardError, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
+import { unique } from '../../base/unique.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
 import { THIS_COMPUTER } from '../../doctor/checks.ts';
 import { diagnoseClient } from '../../doctor/client/diagnose-client.ts';
@@ -114,7 +115,9 @@ async function inspectOn(
     });
   options.emit({ ...check, state: 'done' });
   const diagnosis = diagnoseClient([first, ...others], CATALOGUE.causes);
-  const next = diagnosis.findings.length === 0 && cluster ? [`etcd-wizard doctor ${quote(cluster.name)} --watch`] : [];
+  const hosts = unique(first.config.endpoints.map(({ url }) => getUrlHost(url)));
+  const watched = cluster ? quote(cluster.name) : hosts.map((each) => `--ssh ${quote(each)}`).join(' ');
+  const next = diagnosis.findings.length === 0 ? [`etcd-wizard doctor ${watched} --watch`] : [];
   return {
     evidence: { ...EMPTY_EVIDENCE, door: 'endpoints', at: Date.now() },
     diagnosis,

@@ -34,7 +34,7 @@ describe('try --fault', () => {
     it('diagnoses the injected fault with --once, and cleans up', async () => {
       const { code, stdout, stderr } = await home.run(['try', '--fault', 'certificate-expired', '--once'], { env });
       expect(code, stderr).toBe(5);
-      expect(stdout).toMatch(/^✗ A certificate has expired {2}\(proved\)/);
+      expect(stdout).toMatch(/^✗ .*A certificate has expired\n/);
       expect(stdout).toMatch(/m3\/certificates\/server\.pem/);
       // What was done is the question.
       expect(stderr).not.toContain('has expired');

@@ -30,7 +30,7 @@ describe('the screen says first what to do', () => {
 
   it('after npm start, commands of this program begin with it', () => {
     const text = show('context deadline exceeded', { npm_lifecycle_event: 'start', npm_package_name: 'etcd-wizard' });
-    expect(text).toMatch(/^ +npm start --silent -- doctor$/m);
+    expect(text).toMatch(/^ +npm start --silent -- doctor --client FILE$/m);
     expect(text).not.toMatch(/etcd-wizard doctor/);
   });
 });

@@ -96,7 +96,13 @@ export const CLIENTS: readonly Client[] = [
       service: 'patroni',
       reload: 'restart',
     },
-    paths: ['/etc/patroni/*.yml', '/etc/patroni/*.yaml', '/etc/patroni.yml', '/etc/patroni.yaml'],
+    paths: [
+      '/etc/patroni/config.yml',
+      '/etc/patroni/*.yml',
+      '/etc/patroni/*.yaml',
+      '/etc/patroni.yml',
+      '/etc/patroni.yaml',
+    ],
     marker: /^(?:etcd3|scope|restapi):/m,
     formats: [
       yamlMaps(PATRONI, (map) =>

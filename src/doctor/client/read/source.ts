@@ -175,6 +175,9 @@ export const isPlainWord = (text: string): boolean => /^[\w./][\w@+=:./-]*$/.tes
 /** PEM or Base64 in place of a path. */
 export const isInline = (text: string): boolean => /-----BEGIN|\n|^data:|^LS0t|^[\w+/=]{200}/.test(text);
 
+const BEFORE_VALUE = /^ {0,40}(?:- )?(?:[\w.-]{1,60}(?:[:=] ?| {1,20}))?["']?$/;
+const AFTER_VALUE = /^["']?[;\\ \r]{0,9}$/;
+
 /** @returns [] if a change spans lines, which an `Edit` cannot express */
 export function toEdits(source: Source, splices: readonly Splice[]): Edit[] {
   const distinct = [...new Map(splices.map((splice) => [JSON.stringify(splice), splice])).values()];
@@ -196,8 +199,12 @@ export function toEdits(source: Source, splices: readonly Splice[]): Edit[] {
     for (const splice of group.splices)
       [text, at] = [text + source.text.slice(at, splice.start) + splice.text, splice.end];
     text += source.text.slice(at, group.end);
-    if (text !== slice(source, group))
-      edits.push({ line: getLine(source, group.start), old: slice(source, group), text });
+    if (text === slice(source, group)) continue;
+    const [before, after] = [source.text.slice(line.start, group.start), source.text.slice(group.end, line.end)];
+    // Anything else in the line may be a secret.
+    const isAlone = BEFORE_VALUE.test(before) && AFTER_VALUE.test(after);
+    const result = `${before}${text}${after}`.trimEnd();
+    edits.push({ line: getLine(source, group.start), old: slice(source, group), text, ...(isAlone && { result }) });
   }
   const added = distinct.filter((splice) => 'after' in splice);
   return [
