@@ -74,6 +74,11 @@ describe('reading a client’s settings', () => {
     await expect(`${all}\n`).toMatchFileSnapshot('configs.answers.txt');
   });
 
+  it('documents every row of the table', () => {
+    const page = readFileSync(new URL('../../../docs/clients.md', import.meta.url), 'utf8');
+    for (const { program } of CLIENTS) expect(page).toContain(`| ${program.name} |`);
+  });
+
   it.each(SAMPLES)('reads its own edits back: $title', ({ text }) => {
     const isYaml = (each: string) => parseAllDocuments(each).every(({ errors }) => errors.length === 0);
     for (const [index, config] of readClientConfigs(text).entries()) {

@@ -122,7 +122,7 @@ export const MAX_CONNECTIONS = 500;
 export type Format = (source: Source) => Section[];
 
 export function createSource(raw: string, options: ReadOptions): Source {
-  const text = raw.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
+  const text = raw.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
   return { ...options, text, lineStarts: [0, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)] };
 }
 
