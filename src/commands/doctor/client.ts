@@ -147,7 +147,7 @@ const REFUSALS: Readonly<Record<string, string>> = {
   folder: t`It is a folder.`,
   special: t`It is not a regular file. To read from a pipe, use --client -.`,
   forbidden: t`This user may not read it.`,
-  huge: t`It is larger than 1 MB, too large for a configuration file.`,
+  huge: t`It is larger than 512 KiB, too large for a configuration file.`,
   binary: t`It is not a text file.`,
 };
 

@@ -1,8 +1,8 @@
 /** The checks of the way to etcd: TCP, TLS or plain HTTP, client or peer port. */
 import { t } from '../../base/language.ts';
 import type { ClientTest, Probe } from './evidence.ts';
-import { type Check, capitalize, type Failure, fixServer, formatAddress, isSecure } from './failure.ts';
-import { provideCa } from './right-files.ts';
+import { type Check, capitalize, type Failure, fixServer, formatAddress, isSecure, type Remedy } from './failure.ts';
+import { provideCa, provideCertificate } from './right-files.ts';
 
 export const checkTcp: Check = (test, probe) => {
   const { stage, code = '', said } = probe.port;
@@ -23,6 +23,22 @@ export const checkTcp: Check = (test, probe) => {
   return { ...failure, id, certainty: 'likely', isOnServer: true, fix: fixServer(test, words) };
 };
 
+/** A client that was set up without TLS also needs the files for it. */
+function turnOnTls(test: ClientTest, probe: Probe): Remedy {
+  const { ca, certificate, verifies, unread } = test.config;
+  const isBare = ca === undefined && certificate === undefined && !unread?.length;
+  const parts = [
+    ...(isBare && verifies ? [provideCa(test, probe)] : []),
+    ...(isBare && probe.port.asksCertificate ? [provideCertificate(test, probe)] : []),
+  ];
+  // Files that are already there need no words of their own.
+  const words = parts.flatMap((part) => (part.isAtHand ? [] : part.words));
+  return {
+    words: [t`Switch to HTTPS.`, ...words].join(' '),
+    change: Object.assign({ scheme: 'https' }, ...parts.map(({ change }) => change)),
+  };
+}
+
 export const checkProtocol: Check = (test, probe) => {
   const { config } = test;
   const { name } = config.program;
@@ -31,14 +47,12 @@ export const checkProtocol: Check = (test, probe) => {
   const setting = config.scheme ?? probe.endpoint.setting;
   if (plain === 'tls' && !isSecure(probe)) {
     const ignored = config.ignored.find(({ role }) => role === 'scheme');
-    const edits = ignored?.edits ?? config.edit({ scheme: 'https' });
     return {
       id: 'http-to-tls-port',
       title: t`${name} uses plain HTTP, but etcd expects TLS`,
       fact: t`${address} answers only TLS.`,
       setting: ignored?.setting ?? setting,
-      // Some libraries use TLS only if they have a CA file.
-      fix: edits.length > 0 ? { words: t`Switch to HTTPS.`, edits } : provideCa(test, probe),
+      fix: ignored ? { words: t`Correct the setting.`, edits: ignored.edits } : turnOnTls(test, probe),
     };
   }
   if (plain === 'http' && isSecure(probe))

@@ -19,6 +19,7 @@ import {
   isSecure,
   isUnread,
   type Remedy,
+  runShell,
   shortenName,
 } from './failure.ts';
 import { findCaFile, getServerIssuer, isTrusted, listCaFiles, listChainProblems, provideCa } from './right-files.ts';
@@ -130,10 +131,7 @@ function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | unde
   if (ca !== undefined && link !== undefined) {
     const bundle = choosePath(test, 'etcd-ca-chain.pem');
     // Unlike cat, awk ends a last line that has no line break.
-    const join = `awk 1 ${quoteAll([ca.path, link.path])}`;
-    const command = test.sudo
-      ? `${test.sudo}sh -c ${quote(`${join} > ${quote(bundle)}`)}`
-      : `${join} > ${quote(bundle)}`;
+    const command = runShell(test, `awk 1 ${quoteAll([ca.path, link.path])} > ${quote(bundle)}`);
     return { ...failure, fix: { words: t`Trust the whole chain.`, commands: [command], change: { ca: bundle } } };
   }
   const isProved = [certificate?.text, test.cluster?.caPem].some((more) => isTrusted(test, probe, ca?.text, more));

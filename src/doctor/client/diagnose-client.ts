@@ -8,8 +8,9 @@ import { checkAccepted, checkDates, checkLimits, checkRequest } from './check-ac
 import { checkKey, checkReadable, checkRoles } from './check-files.ts';
 import { checkClientPort, checkProtocol, checkTcp } from './check-port.ts';
 import { checkChain, checkName } from './check-server.ts';
-import type { ClientTest, Probe } from './evidence.ts';
-import { type Check, capitalize, type Failure, formatAddress } from './failure.ts';
+import { type ClientTest, FILE_ROLES, type Probe } from './evidence.ts';
+import { type Check, capitalize, type Failure, formatAddress, ROLE_NAMES } from './failure.ts';
+import type { ClientChange } from './types.ts';
 
 const CHECKS: readonly { id: string; title: string; run: Check }[] = [
   { id: 'files', title: t`files are readable`, run: checkReadable },
@@ -90,9 +91,13 @@ function createFinding(group: readonly Required<Outcome>[], causes: readonly Cau
   const { setting, fix, isOnServer } = failure;
   const { host, file, service, config } = test;
   const edits = mergeEdits(group);
-  const isChanged = !isOnServer && (edits.length > 0 || fix.commands !== undefined);
+  const isChanged = !isOnServer && (fix.change ?? fix.edits ?? fix.commands) !== undefined;
   const needsRestart = isChanged && config.program.reload === 'restart';
-  const words = needsRestart && !service ? `${fix.words} ${t`Then restart ${config.program.name}.`}` : fix.words;
+  const words = [
+    fix.words,
+    ...(edits.length === 0 && fix.change ? [describeChange(fix.change)] : []),
+    ...(needsRestart && !service ? [t`Then restart ${config.program.name}.`] : []),
+  ].join(' ');
   const source = {
     ...(host && { host }),
     ...(file && { file: cleanLine(file) }),
@@ -116,6 +121,17 @@ function createFinding(group: readonly Required<Outcome>[], causes: readonly Cau
       },
     },
   ];
+}
+
+/** For source code and unknown formats, in which a new setting cannot be written out. */
+function describeChange({ endpoint, scheme, serverName, ...files }: ClientChange): string {
+  const values = [
+    ...FILE_ROLES.flatMap((role) => (files[role] === undefined ? [] : `${ROLE_NAMES[role]} ${files[role]}`)),
+    ...(serverName === undefined ? [] : [t`server name ${serverName}`]),
+    ...(endpoint?.host === undefined ? [] : [t`host ${endpoint.host}`]),
+    ...(endpoint?.port === undefined ? [] : [t`port ${endpoint.port}`]),
+  ];
+  return t`Set: ${values.length > 0 ? values.join(', ') : `${scheme}://`}.`;
 }
 
 const toSentence = (text: string): string => cleanLine(text.startsWith(t`the client`) ? capitalize(text) : text);

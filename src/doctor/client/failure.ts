@@ -13,6 +13,8 @@ export interface Remedy {
   /** Of the client's settings. `edits` are used as they are. */
   change?: ClientChange;
   edits?: Edit[];
+  /** The files in `change` exist already. */
+  isAtHand?: true;
 }
 
 export interface Failure {
@@ -69,6 +71,10 @@ export function choosePath({ files, nearby, folder }: ClientTest, name: string):
   }
 }
 
+/** A command with a redirection, which has to happen as root, too. */
+export const runShell = ({ sudo }: ClientTest, script: string): string =>
+  sudo === '' ? script : `${sudo}sh -c ${quote(script)}`;
+
 /** Converts a file with openssl. Copying it first gives the result the original's owner and mode. */
 export function convertFile(test: ClientTest, role: ClientFileRole, suffix: string, openssl: string[]) {
   const from = test.files[role]?.path ?? '';
@@ -76,8 +82,12 @@ export function convertFile(test: ClientTest, role: ClientFileRole, suffix: stri
   const commands = [
     ['cp', '-p', from, to],
     ['openssl', ...openssl, '-in', from, '-out', to],
-  ];
-  return { commands: commands.map((each) => `${test.sudo}${quoteAll(each)}`), change: { [role]: to } };
+  ].map((each) => `${test.sudo}${quoteAll(each)}`);
+  if (role !== 'key' || test.config.key !== undefined || from !== test.files.certificate?.path)
+    return { commands, change: { [role]: to } };
+  // The program reads both from one file, and openssl has written only the key.
+  const append = runShell(test, `sed -n "/BEGIN CERT/,/END CERT/p" ${quote(from)} >> ${quote(to)}`);
+  return { commands: [...commands, append], change: { certificate: to } };
 }
 
 /** For a fault of etcd: the doctor can fix a saved cluster itself. */

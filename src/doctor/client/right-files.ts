@@ -37,7 +37,8 @@ export const getServerIssuer = ({ port }: Probe): string => shortenName(port.cha
 
 export function provideCa(test: ClientTest, probe: Probe): Remedy {
   const found = findCaFile(test, probe);
-  if (found !== undefined) return { words: t`Use the CA that signed etcd’s certificate.`, change: { ca: found.path } };
+  if (found !== undefined)
+    return { words: t`Use the CA that signed etcd’s certificate.`, change: { ca: found.path }, isAtHand: true };
   const ca = choosePath(test, 'etcd-ca.pem');
   const issuer = getServerIssuer(probe);
   return {
@@ -85,7 +86,8 @@ export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous
       return key ? [{ certificate: file.path, key: key.path }] : [];
     return file.key || key.path === `${file.path}.key` ? [{ certificate: file.path }] : [];
   });
-  if (pair !== undefined) return { words: t`Use the valid client certificate in the same folder.`, change: pair };
+  if (pair !== undefined)
+    return { words: t`Use the valid client certificate in the same folder.`, change: pair, isAtHand: true };
   const ca = shortenName(probe.port.acceptableCas?.[0] ?? probe.port.chain.at(-1)?.issuer ?? 'etcd');
   const words = isAnonymous
     ? t`Issue a client certificate without a Common Name from "${ca}".`

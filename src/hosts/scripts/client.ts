@@ -2,7 +2,7 @@
 import { SHELL_HELPERS } from './shell-helpers.ts';
 
 /** Larger than a Prometheus configuration with thousands of targets. */
-export const MAX_CONFIG_BYTES = 1024 * 1024;
+export const MAX_CONFIG_BYTES = 512 * 1024;
 
 /**
  * `send_config PATH`: prints a configuration file without the private keys that it may contain, as PEM or as base64 of PEM. The line
