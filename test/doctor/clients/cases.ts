@@ -1,5 +1,5 @@
 /** Builds a fault for real: an etcd that all clients share, and a folder for each client. */
-import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { EtcdBinaries, EtcdVersion } from '../../setup/etcd.ts';
 import { must, type Running, sleep, start } from '../../setup/process.ts';
@@ -119,7 +119,10 @@ export async function writeCase(parts: Pick<Case, 'member' | 'client' | 'launch'
     }
   }
   const lines = client.configure(settings).filter((line) => typeof line === 'string');
-  return { ...parts, settings, file: await put(client.file, `${lines.join('\n')}\n`) };
+  const configuration = `${lines.join('\n')}\n`;
+  for (const file of await readdir(folder)) if (!configuration.includes(file)) await rm(join(folder, file));
+  for (const [file, text] of Object.entries(client.createOtherFiles?.() ?? {})) await put(file, text);
+  return { ...parts, settings, file: await put(client.file, configuration) };
 }
 
 /** Puts files that work beside the case's own. */

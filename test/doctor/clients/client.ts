@@ -32,6 +32,8 @@ export interface Client {
   file: string;
   /** @returns the file's lines; those that are not strings are left out */
   configure(settings: Settings): (string | false | undefined)[];
+  /** Files that the configuration names besides those for etcd, by name. */
+  createOtherFiles?(): Record<string, string>;
   /** Installs the program if necessary. @returns undefined where it is not available */
   install(etcd: EtcdBinaries): Promise<((settings: Settings) => Launch | Promise<Launch>) | undefined>;
   /** Certificate and key are in one file, `cert`. */

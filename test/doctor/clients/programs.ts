@@ -1,7 +1,7 @@
 /** Command-line tools and servers, configured as their own documentation shows. */
 import { generateKeyPairSync } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import { findPythonClients } from '../../setup/client-libraries.ts';
@@ -262,12 +262,14 @@ const apiServer: Client = {
     '    hostPath:',
     `      path: ${s.folder}`,
   ],
+  createOtherFiles() {
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    return { 'sa.key': String(privateKey.export({ type: 'sec1', format: 'pem' })) };
+  },
   async install() {
     const folder = await findKubernetes();
     if (folder === undefined) return undefined;
-    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
     return async (s) => {
-      await writeFile(join(s.folder, 'sa.key'), privateKey.export({ type: 'sec1', format: 'pem' }));
       const manifest = parse(await readFile(join(s.folder, 'kube-apiserver.yaml'), 'utf8'));
       return { command: manifest.spec.containers[0].command, env: { PATH: `${folder}:${PATH}` } };
     };
