@@ -24,11 +24,13 @@ import { measure } from './rules/measure.ts';
 import { CLIENT_SYMPTOMS } from './symptoms/client.ts';
 import { CLUSTER_SYMPTOMS } from './symptoms/cluster.ts';
 import { CONNECTION_SYMPTOMS } from './symptoms/connection.ts';
+import { HANDSHAKE_SYMPTOMS } from './symptoms/handshake.ts';
 import { GENERAL_SYMPTOMS } from './symptoms/rest.ts';
 import type { Catalogue, Symptom } from './types.ts';
 
 const ENTRIES: readonly Symptom[] = [
   ...CONNECTION_SYMPTOMS,
+  ...HANDSHAKE_SYMPTOMS,
   ...CLIENT_SYMPTOMS,
   ...CLUSTER_SYMPTOMS,
   ...GENERAL_SYMPTOMS,

@@ -13,7 +13,7 @@ import { judgeSituation } from './fix/needs.ts';
 import { describeService, USUAL_SERVICE } from './fix/service.ts';
 import { observeLines } from './observe.ts';
 import { dropOutdatedLines, isAllWell } from './outdated-lines.ts';
-import { decideCertainties, isRootOf, rankFindings } from './ranking.ts';
+import { decideCertainties, isLast, listFatalCauses, preferMeasuredCauses, rankFindings } from './ranking.ts';
 import { observeRefusedNames } from './refused-names.ts';
 import { listUnreachedEndpoints } from './rules/dials.ts';
 import { observeHostOutputs } from './rules/host-outputs.ts';
@@ -24,10 +24,10 @@ import { findTrouble } from './told/all-clear.ts';
 import { findSupport, listSupport, quoteTold } from './told/support.ts';
 import type { Catalogue, Cause, Diagnosis, Finding, Observation, Symptom } from './types.ts';
 import { collectUnknownLines } from './unknown-lines.ts';
-import { weighCandidate } from './weigh-candidates.ts';
+import { weighCandidate, weighSettings } from './weigh-candidates.ts';
 
 /** For symptoms that no finding explains. */
-const MAX_CANDIDATES = 12;
+const MAX_CANDIDATES = 16;
 
 /** Not what makes a member slow if all members answer on all connections. */
 const REFUTED_IF_WELL: readonly string[] = ['member-down', 'peer-unreachable'];
@@ -93,11 +93,11 @@ export function diagnose(given: Evidence, { causes, symptoms }: Catalogue): Diag
     return { ...cause, ...selectFix(cause, member, judgeSituation(evidence, observations, isSaidLost), steps) };
   };
   const found = groupBy(observed, ({ id }) => id);
-  // A program’s last words outrank its warnings before.
-  const isLast = ({ lines = [] }: Observation): boolean =>
-    lines.some(({ level, message }) => level === 'fatal' || message.startsWith('panic: '));
+  const fatal = listFatalCauses(observed, evidence, causes);
   const getWeight = ({ id }: Cause): number =>
-    Math.max(0, ...(found.get(id) ?? []).map((each) => (isLast(each) ? 2 : each.isDecisive ? 1 : 0)));
+    fatal.has(id)
+      ? 3
+      : Math.max(0, ...(found.get(id) ?? []).map((each) => (isLast(each) ? 2 : each.isDecisive ? 1 : 0)));
   const findings = causes
     .toSorted((a, b) => getWeight(b) - getWeight(a))
     .flatMap((cause) => {
@@ -116,12 +116,10 @@ export function diagnose(given: Evidence, { causes, symptoms }: Catalogue): Diag
   const measuredFirst = findings.toSorted((a, b) => Number(isMeasured(b)) - Number(isMeasured(a)));
   const guessed = listCandidates(evidence, seen, { causes: possible, symptoms }, measuredFirst, toFix);
   const certain = new Set(facts.filter(({ certainty }) => certainty === 'proved').map(({ id }) => id));
-  const known = preferMeasuredCauses([...harmful, ...guessed], certain, evidence, causes);
-  const trouble = known.length === 0 ? findTrouble(evidence) : undefined;
-  const told = (trouble?.ids ?? []).flatMap((id) => {
-    const observations = [{ id, certainty: 'possible' as const, hosts: [], evidence: trouble?.evidence ?? [] }];
-    const cause = findCause(causes, id);
-    return cause === undefined ? [] : [createFinding(toFix(cause, observations), observations)];
+  const known = preferMeasuredCauses([...harmful, ...guessed], { certain, fatal }, evidence, causes);
+  const told = (known.length === 0 ? observeWithoutErrors(evidence) : []).flatMap((observation) => {
+    const cause = findCause(causes, observation.id);
+    return cause === undefined ? [] : [createFinding(toFix(cause, [observation]), [observation])];
   });
   const all = [...known, ...told];
   // What other programs and people say beside a cause is no riddle of its own.
@@ -152,29 +150,11 @@ export function diagnose(given: Evidence, { causes, symptoms }: Catalogue): Diag
   };
 }
 
-/**
- * A cause proved by measured facts replaces its lookalikes and all possible causes. Other causes from log lines become
- * at most likely, since logs also report past faults. Remaining faults show in the next inspection.
- * @param certain causes proved by measured facts
- */
-function preferMeasuredCauses(
-  findings: readonly Finding[],
-  certain: ReadonlySet<string>,
-  { door }: Evidence,
-  causes: readonly Cause[],
-): Finding[] {
-  const proved = findings.filter(({ id }) => certain.has(id));
-  if (door === 'lines' || proved.length === 0) return [...findings];
-  return findings.flatMap((finding) => {
-    // A root cause of a measured one is current, too.
-    const isRoot = finding.certainty === 'proved' && proved.some(({ id }) => isRootOf(causes, finding.id, id));
-    if (certain.has(finding.id) || isRoot) return [finding];
-    const looksLike = findCause(causes, finding.id)?.confusedWith ?? {};
-    const alike = proved.find(({ id }) => id in looksLike);
-    if (alike !== undefined) addEvidence(alike, finding);
-    if (alike !== undefined || finding.certainty === 'possible') return [];
-    return [{ ...finding, certainty: 'likely' as const }];
-  });
+/** What a client's configuration or the user's own words suggest. */
+function observeWithoutErrors(evidence: Evidence): Observation[] {
+  const ofSettings = weighSettings(evidence);
+  const trouble = ofSettings.length === 0 ? findTrouble(evidence) : undefined;
+  return trouble?.ids.map((id) => ({ id, certainty: 'possible', hosts: [], evidence: trouble.evidence })) ?? ofSettings;
 }
 
 function dropLastResorts(observed: readonly Observation[], causes: readonly Cause[]): readonly Observation[] {
@@ -216,9 +196,11 @@ function listCandidates(
   const used = telling.length > 0 ? telling : sure.length > 0 ? [] : open;
   const decided = causes.flatMap((cause) => {
     const explained = used.filter((each) => isOfClient(each.observation) && explains(cause, each.symptom, causes));
-    const { verdict, ...shown } = weighCandidate(cause, evidence);
-    if (explained.length === 0 || verdict !== 'decided') return [];
     const observations = explained.map(({ observation }) => observation);
+    const shown = observations
+      .map((each) => weighCandidate(cause, evidence, each))
+      .find(({ verdict }) => verdict === 'decided');
+    if (shown === undefined) return [];
     const all = [{ id: cause.id, certainty: 'likely' as const, hosts: [], ...shown }, ...observations];
     return [createFinding(toFix(cause, all), all, 'likely')];
   });
@@ -235,17 +217,20 @@ function listCandidates(
       const cause = (common.length > 0 ? common : causes).find((each) => each.id === id);
       if (cause === undefined || sure.some((finding) => finding.id === id)) return [];
       if (findContradiction({ ...observation, id }, evidence) !== undefined) return [];
-      return { cause, order, verdict: isOfClient(observation) ? weighCandidate(cause, evidence).verdict : 'open' };
+      const weight = isOfClient(observation) ? weighCandidate(cause, evidence, observation) : undefined;
+      return { cause, order, ...weight };
     });
     const left = weighed.filter(({ verdict }) => verdict !== 'ruled out');
-    for (const { cause, order, verdict } of left.length > 0 ? left : weighed) {
+    for (const { cause, order, verdict, ...shown } of left.length > 0 ? left : weighed) {
       const before = guessed.get(cause.id) ?? { cause, symptoms: new Set(), observations: [], decide: [], order };
       before.symptoms.add(symptom.id);
       const support = listSupport(cause.id, evidence);
       const place = findSupport(cause.id, evidence);
       before.observations.push({
         ...observation,
-        evidence: unique([...support.map(quoteTold), ...observation.evidence]),
+        ...shown,
+        values: { ...observation.values, ...shown.values },
+        evidence: unique([...support.map(quoteTold), ...observation.evidence, ...(shown.evidence ?? [])]),
         certainty: 'possible',
       });
       guessed.set(cause.id, {

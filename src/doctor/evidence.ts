@@ -7,6 +7,7 @@ import type { Directive, RunningProxy, ServiceManager } from '../hosts/discovery
 import type { Crl } from '../pki/crl.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Change } from './changes/compare.ts';
+import type { ClientSettings } from './log/client-settings.ts';
 import type { Printed } from './printed/types.ts';
 import type { Told } from './told/types.ts';
 
@@ -32,6 +33,8 @@ export interface Evidence {
   manager?: Manager;
   /** The client that a pasted text is about, by its configuration or by the wording of its errors. */
   program?: { id: string; name: string };
+  /** That client's etcd settings, if the text has its configuration. */
+  clientSettings?: ClientSettings;
   /** Epoch milliseconds, this computer's clock. */
   at: number;
   /** Last successful replay, same clock. Once the cluster is healthy, older log lines are outdated. */

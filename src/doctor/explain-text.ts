@@ -17,6 +17,7 @@ import { readPastedMembers } from './log/pasted-settings.ts';
 import { dropRecovered } from './log/recovered.ts';
 import { findSettings } from './log/settings-block.ts';
 import { readClientFiles } from './log/typed-command.ts';
+import { fitToConfig, readPastedConfig, toEvidence } from './pasted-config.ts';
 import { addAddresses, addListedMembers, listFailedEndpoints } from './printed/members.ts';
 import { readPrinted } from './printed/read.ts';
 import { findPlace, splitOutputs } from './printed/split.ts';
@@ -97,9 +98,10 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
   const happened = lines.filter((line) => !expected.has(line));
   const members = addListedMembers(addAddresses(readPastedMembers(paste, manager), printed), printed);
   const program = recognizeClient(happened);
+  const config = readPastedConfig(paste);
   const evidence: Evidence = {
     door: 'lines',
-    ...(program && { program }),
+    ...(config ? toEvidence(config) : program && { program }),
     ...(manager && { manager }),
     // The last line's time stands for the present.
     at: lines.reduce((last, { at = 0 }) => Math.max(last, at), 0) || now,
@@ -114,7 +116,9 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
   const current = { ...evidence, lines: [...dropRecovered(happened, collector.getRows)] };
   const found = diagnose(current, CATALOGUE);
   const harmless = found.harmless.filter(({ id }) => id !== 'settings-fit' || found.findings.length === 0);
-  return { evidence, diagnosis: fillCommands({ ...found, harmless }, { ...current, ...readClient(lines, manager) }) };
+  const findings = found.findings.map((finding) => (config ? fitToConfig(finding, config) : finding));
+  const withFiles = { ...current, ...readClient(lines, manager) };
+  return { evidence, diagnosis: fillCommands({ ...found, findings, harmless }, withFiles) };
 }
 
 /** What a user writes is no statement of etcd, whatever it quotes. */

@@ -1,5 +1,6 @@
 /** Orders findings: root causes first, each followed by its consequences. */
-import { CERTAINTY_ORDER, findCause } from './finding.ts';
+import type { Evidence } from './evidence.ts';
+import { addEvidence, CERTAINTY_ORDER, findCause } from './finding.ts';
 import type { Cause, Finding, Observation } from './types.ts';
 
 /** Sorts by certainty and puts consequences directly after their cause. */
@@ -24,7 +25,7 @@ export function rankFindings(findings: readonly Finding[], causes: readonly Caus
   return roots.flatMap((root) => [root, ...below(root)]);
 }
 
-export const isRootOf = (causes: readonly Cause[], from: string, to: string): boolean =>
+const isRootOf = (causes: readonly Cause[], from: string, to: string): boolean =>
   listConsequences(causes, from).has(to) && !listConsequences(causes, to).has(from);
 
 const known = new WeakMap<readonly Cause[], Map<string, ReadonlySet<string>>>();
@@ -67,3 +68,53 @@ export const decideCertainties = (observed: readonly Observation[], causes: read
     return hasRival ? { ...suspect, certainty: 'likely' } : suspect;
   });
 };
+
+/** A program’s last words outrank its warnings before. */
+export const isLast = ({ lines = [] }: Observation): boolean =>
+  lines.some(({ level, message }) => level === 'fatal' || message.startsWith('panic: '));
+
+/** Ids of the causes that stopped members name themselves. etcd prints errors in its flags without a level. */
+export function listFatalCauses(
+  observed: readonly Observation[],
+  { members }: Evidence,
+  causes: readonly Cause[],
+): Set<string> {
+  const stopped = members.flatMap(({ name, notRunning }) => (notRunning ? name : []));
+  const isFatal = (each: Observation): boolean =>
+    each.certainty === 'proved' &&
+    (isLast(each) || isRootOf(causes, each.id, 'member-down')) &&
+    each.lines?.some(({ host = '', isOwn }) => isOwn && stopped.includes(host)) === true;
+  const all = observed.filter(isFatal);
+  const getTime = ({ lines = [] }: Observation): number =>
+    lines.reduce((last, { at = 0, lastAt = at }) => Math.max(last, lastAt), 0);
+  // The log also has the start before, whose fault may be fixed by now.
+  const isOutdated = (each: Observation): boolean =>
+    all.some((other) => other.hosts[0] === each.hosts[0] && getTime(other) > getTime(each));
+  return new Set(all.filter((each) => !isOutdated(each)).map(({ id }) => id));
+}
+
+/**
+ * A cause proved by measured facts replaces its lookalikes and all possible causes. Other causes from log lines become
+ * at most likely, since logs also report past faults. Remaining faults show in the next inspection. But a member's reason for
+ * stopping stands, unless the facts describe the same fault more exactly.
+ * @param ids of the causes that measured facts prove, and of those that stopped members name
+ */
+export function preferMeasuredCauses(
+  findings: readonly Finding[],
+  { certain, fatal }: Record<'certain' | 'fatal', ReadonlySet<string>>,
+  { door }: Evidence,
+  causes: readonly Cause[],
+): Finding[] {
+  const proved = findings.filter(({ id }) => certain.has(id));
+  if (door === 'lines' || proved.length === 0) return [...findings];
+  return findings.flatMap((finding) => {
+    // A root cause of a measured one is current, too.
+    const isRoot = finding.certainty === 'proved' && proved.some(({ id }) => isRootOf(causes, finding.id, id));
+    if (certain.has(finding.id) || isRoot) return [finding];
+    const looksLike = findCause(causes, finding.id)?.confusedWith ?? {};
+    const alike = proved.find(({ id }) => id in looksLike);
+    if (alike !== undefined) addEvidence(alike, finding);
+    if (alike !== undefined || finding.certainty === 'possible') return [];
+    return [fatal.has(finding.id) ? finding : { ...finding, certainty: 'likely' as const }];
+  });
+}

@@ -25,20 +25,24 @@ const listComplaints = judgeOnce((lines) => ({
     ({ program, raw }) =>
       program !== 'etcdctl' &&
       program !== 'go' &&
-      /(?:addrConn\.createTransport failed|Failed to dial |\[Channel #\d).{0,300}(?:bad certificate|client preface|handshake)/.test(
+      /(?:addrConn\.createTransport failed|Failed to dial |\[Channel #\d).{0,300}(?:certificate|preface|handshake|broken pipe|reset by peer|closed)/.test(
         raw,
       ),
   ),
   ofClient: lines.some(
     ({ program, raw }) =>
-      (program === 'etcdctl' || program === 'curl' || program === 'go') &&
-      /bad certificate|client preface|connection closed|server preface|is unhealthy|BAD_CERTIFICATE/.test(raw),
+      program !== 'etcd' &&
+      /bad.certificate|(?:client|server) preface|connection closed|broken pipe|is unhealthy|SSL fatal error/i.test(raw),
   ),
   ofPeer: lines.some(
     ({ side, port, error }) =>
       side === 'dialler' && port === 'peer' && /remote error: tls: bad certificate/.test(error),
   ),
 }));
+
+/** etcd refused its own server certificate. */
+export const isRefusedGateway = (line: LogLine, lines: Lines): boolean =>
+  line.side === 'acceptor' && isFromItself(line, lines) && listComplaints(lines).ofGateway;
 
 type Presenter = 'peer' | 'gateway' | 'client';
 /** Without a certainty the message itself names the fault. */
@@ -48,15 +52,16 @@ function findPresenters(line: LogLine, lines: Lines): readonly Verdict[] {
   const { side, port, message } = line;
   if (side === undefined) return PROBE.test(message) ? [['peer']] : [['client', 'possible']];
   if (side === 'dialler' || port === 'peer') return [['peer']];
-  const { ofGateway, ofClient, ofPeer } = listComplaints(lines);
+  const { ofClient, ofPeer } = listComplaints(lines);
   // Older releases do not log the port.
   const mayBePeer = port === undefined && ofPeer;
   const isItself = isFromItself(line, lines);
-  if (isItself && ofGateway) return [['gateway'], ...(mayBePeer ? [['peer', 'likely'] as const] : [])];
+  if (isRefusedGateway(line, lines)) return [['gateway'], ...(mayBePeer ? [['peer', 'likely'] as const] : [])];
   if (mayBePeer) return [['peer', 'likely']];
   if (!isItself || ofClient) return [['client', 'likely']];
+  // Any client on the same host has that address, too.
   return [
-    ['gateway', 'likely'],
+    ['gateway', 'possible'],
     ['client', 'possible'],
   ];
 }

@@ -76,6 +76,7 @@ export const ALIASES: Readonly<Record<string, IdsByEvidence>> = {
     'name-constraint': /sign for this name|name constraint|subtree violation/,
     'path-length': /path.length|allows (?:no|only) .*between/i,
   },
+  'ca-same-name-other-key': { 'wrong-ca': /signed by unknown authority(?! \(p)/ },
   'certificate-not-pem': {
     'certificate-malformed': /x509: |error decoding message/,
     'key-not-pem': /PEM data in key input|key\.pem on \S+ (?:is|has no)/,

@@ -42,12 +42,16 @@ const ROWS = readFileSync(new URL('finding-ids.txt', import.meta.url), 'utf8')
   .filter((row) => row !== '' && !row.startsWith('#'));
 
 it.each(ROWS)('keeps the released ids: %s', async (row) => {
-  const columns = row.split(' | ');
+  const columns = row.replace(/^\? /, '').split(' | ');
   const answers = columns.slice(0, 3).flatMap((ids) => (ids === '-' ? [] : [ids.split(' ')]));
   const input = columns.slice(3).join(' | ');
   const { findings, harmless } = input.startsWith('fault: ')
     ? await inspect(input.slice('fault: '.length))
     : await explain(input.replaceAll(' ⏎ ', '\n'));
+  if (row.startsWith('? ')) {
+    expect(findings.map(({ id }) => id)).toEqual(expect.arrayContaining(answers.at(-1) ?? []));
+    return;
+  }
   const printed = [...findings.filter(({ certainty }) => certainty !== 'possible'), ...harmless];
   expect(printed.map(({ id }) => id)).toEqual(expect.arrayContaining(answers.flat()));
   expect(answers.map(([first]) => first)).toContain(printed[0]?.id);

@@ -70,10 +70,10 @@ describe('the candidates of symptoms', () => {
     expect(list([A, B, C, cause('D')], symptoms, lines)).toEqual(['B', 'A', 'C', 'D']);
   });
 
-  it('are twelve at most', () => {
-    const ids = [...'ABCDEFGHIJKLM'];
+  it('are sixteen at most', () => {
+    const ids = [...'ABCDEFGHIJKLMNOPQ'];
     const causes = ids.map((id) => cause(id));
-    expect(list(causes, [symptom('X', ...ids)], lines)).toEqual(ids.slice(0, 12));
+    expect(list(causes, [symptom('X', ...ids)], lines)).toEqual(ids.slice(0, 16));
   });
 
   it('add their check to a cause that is possible already', () => {

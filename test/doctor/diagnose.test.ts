@@ -255,7 +255,7 @@ describe('logs of several members', () => {
       'peer-without-client-auth',
     );
     expect(first(`${usage}\n${status('remote error: tls: bad certificate')}`)?.id).toBe('client-without-client-auth');
-    expect(first(usage)).toMatchObject({ id: 'server-without-client-auth', certainty: 'likely' });
+    expect(first(usage)).toMatchObject({ id: 'server-without-client-auth', certainty: 'possible' });
   });
 
   it('explain refused connections by the member that does not start', () => {

@@ -102,9 +102,10 @@ describe.each(VERSIONS)('with etcd %s', async (version) => {
       await restartAll();
       await waitFor('a peer is rejected', async () => /prober detected unhealthy/.test(await readLog()), 30_000);
 
-      const [finding] = explainText(await readLog()).diagnosis.findings;
+      const [finding] = explainText((await readLog()).match(/^.*(?:rejected|prober).*$/gm)?.join('\n') ?? '').diagnosis
+        .findings;
       expect(finding?.id).toBe('peer-http-https-mix');
-      expect(finding?.fix.words[0]).toMatch(/set --listen-peer-urls back .*http:\/\/.* Then, one member at a time/);
+      expect(finding?.fix.words[0]).toMatch(/set --listen-peer-urls back .*http:\/\/.* Then move one member at a time/);
       const [list = '', update = ''] = finding?.fix.commands ?? [];
       await restartAll('listen-peer-urls');
       await retry(() => cluster.etcdctl('endpoint', 'health').then(() => 'healthy'));

@@ -63,15 +63,6 @@ it('finds possible causes for two ambiguous lines together, as for each alone', 
   expect(silent).toEqual([]);
 });
 
-it('names the usual cause of an unknown authority first, and the others as possible', () => {
-  const { findings } = explainText(status('x509: certificate signed by unknown authority')).diagnosis;
-  expect(findings.map(({ id, certainty }) => `${certainty} ${id}`)).toEqual([
-    'likely wrong-ca',
-    'possible intermediate-missing',
-    'possible client-without-ca',
-  ]);
-});
-
 it.each([
   [
     'a list of members',

@@ -54,7 +54,7 @@ describe('a certificate that etcd refuses from its own host for its usage', () =
   const ERROR = 'x509: certificate specifies an incompatible key usage';
   const BAD = 'remote error: tls: bad certificate';
   const PROBE = `W | rafthttp: health check for peer 1a could not connect: ${BAD}`;
-  const UNDECIDED = ['gateway likely', 'client possible'];
+  const UNDECIDED = ['gateway possible', 'client possible'];
 
   it.each([
     ['', 'Why?', UNDECIDED],

@@ -14,6 +14,7 @@ import {
   detectSeparateStores,
 } from '../rules/client-apis.ts';
 import { ENDED_WATCH, OLD_PORT } from '../rules/client-messages.ts';
+import { CERTIFICATE_REQUIRED, mayWithholdCertificate } from '../rules/client-tls-settings.ts';
 import {
   CLIENT,
   findMember,
@@ -150,7 +151,7 @@ const OWN_CAUSES = inFamily('client', [
     },
     lineRules: [
       states(/tls: client didn't provide a certificate/, { blames: 'other' }),
-      states(/remote error: tls: certificate required/),
+      states(CERTIFICATE_REQUIRED, { when: ifText((lines) => !mayWithholdCertificate(lines)) }),
       // What the client was given is above its error.
       likelyInLine(
         /^curl: \(\d+\).{0,200}(?:alert handshake failure|reset by peer)|bad certificate|malformed version message: ""|etcd cluster is unavailable or misconfigured$|non-zero return code/i,
@@ -166,7 +167,7 @@ const OWN_CAUSES = inFamily('client', [
     ],
     observe: detectClientWithoutCertificate,
     words: [
-      t`Give the client a certificate with clientAuth from the CA that the server trusts: etcdctl takes it with --cert and --key, or from ETCDCTL_CERT and ETCDCTL_KEY.`,
+      t`Give the client a certificate and key from the CA that etcd trusts. Some clients do not send a certificate from another CA.`,
       t`A health check can ask the plain listener of --listen-metrics-urls instead.`,
     ],
     commands: [
@@ -221,10 +222,9 @@ const OWN_CAUSES = inFamily('client', [
       }),
       // The command or the URL is above the error.
       likelyInLine(/404 page not found/, { blames: 'nobody', when: ifText(hasOldApi) }),
-      possibleInLine(
-        /404 page not found|unrecognized environment variable ETCDCTL_API|unknown flag: --(?:cacert|cert)\b/,
-        { blames: 'nobody' },
-      ),
+      possibleInLine(/unrecognized environment variable ETCDCTL_API|unknown flag: --(?:cacert|cert)\b/, {
+        blames: 'nobody',
+      }),
     ],
     observe: [detectOldClient, detectOldServer],
     words: [

@@ -20,6 +20,10 @@ import { inFamily, likely, likelyInLine, possible, states, statesInLine } from '
 const DATE =
   /certificate has expired or is not yet valid(?:: current time (?<now>\S+) is (?<order>after|before) (?<limit>\S+?))?(?=["\s),]|$)/;
 
+/** Go up to 1.13 prints no times, and a terminal may have cut them off. */
+export const DATE_WITHOUT_TIMES =
+  /certificate has expired or is not yet valid(?!: current time \S+ is (?:after|before))/;
+
 /**
  * Clocks before this date are wrong, because clusters are younger: a Pi without a battery clock boots into 1970 or the date of
  * its image.
@@ -98,17 +102,8 @@ export const DATES = inFamily('dates', [
       'ca-expired': t`Compare notAfter of the certificate and of its CAs. That shows which one has expired.`,
     },
     lineRules: [
-      dateRule('after', { certainty: 'likely', words: [OF_REMOTES, '…'] }),
-      // Go up to 1.13 prints no more, and a terminal may have cut off the rest.
-      likely(/certificate has expired or is not yet valid(?!: current time \S+ is (?:after|before))/, {
-        blames: 'other',
-        words: [
-          OF_REMOTES,
-          t`The message does not tell whether they have expired or are not valid yet. Compare the clocks of all hosts first: a certificate that was made a short time ago is not valid yet where the clock is behind.`,
-          '…',
-        ],
-        commands: ['date -u'],
-      }),
+      dateRule('after', { certainty: 'likely', words: ['…', OF_REMOTES] }),
+      possible(DATE_WITHOUT_TIMES, { blames: 'other', words: ['…', OF_REMOTES] }),
       likelyInLine(
         anyCaseOf([
           /certificate has expired(?! or)/,
@@ -192,7 +187,7 @@ export const DATES = inFamily('dates', [
         commands: ['date -u', 'timedatectl', 'openssl x509 -in {file} -noout -dates'],
       }),
       likelyInLine(
-        /certificate is not yet valid|CertificateNotYetValid|invalid peer certificate: (?:certificate )?not valid yet|NotValidYet|chain uses not yet valid|\bCertNotValidYet\b|CERT_NOT_YET_VALID|verify error:num=9:/i,
+        /certificate is not yet valid|CertificateNotYetValid|invalid peer certificate: (?:certificate )?not valid yet|NotValidYet|not yet been activated|chain uses not yet valid|\bCertNotValidYet\b|CERT_NOT_YET_VALID|verify error:num=9:/i,
         { blames: 'other', when: ({ raw }) => !/has expired or is not yet valid/.test(raw) },
       ),
     ],

@@ -3,6 +3,7 @@
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
 import { ifText } from '../log/whole-text.ts';
+import { isRefusedGateway } from '../refused-usage.ts';
 import { detectClosedPath, detectClosedSettings, detectUnlistedFile } from '../rules/file-access.ts';
 import { detectHttpsWithoutFiles, detectIncompleteClientPair, detectIncompleteKeyPair } from '../rules/protocol.ts';
 import type { LineRule } from '../types.ts';
@@ -41,7 +42,7 @@ export const FILE = inFamily('file', [
       {
         match: /^x509: certificate signed by unknown authority(?! \(p)/,
         certainty: 'possible',
-        when: ({ side }) => side === 'acceptor',
+        when: (line, _match, lines) => line.side === 'acceptor' && !isRefusedGateway(line, lines),
       },
       possibleInLine(/No client certificate CA names sent/, {
         blames: 'nobody',

@@ -2,6 +2,7 @@
 
 import { t } from '../../base/language.ts';
 import type { LogLine } from '../evidence.ts';
+import { recognizeClient } from '../log/client-program.ts';
 import { detectManager } from '../log/manager.ts';
 import { namesSystemError } from '../log/system-errors.ts';
 import { judgeOnce } from '../log/whole-text.ts';
@@ -46,8 +47,10 @@ const listListeningPorts = judgeOnce((lines) => {
   return ports;
 });
 
-const isAboutCoreDns = judgeOnce((lines) =>
-  lines.some(({ raw }) => /\betcd\s+\S+\s*\{|plugin[ /]"?etcd|etcd plugin|path \/skydns/i.test(raw)),
+const isAboutCoreDns = judgeOnce(
+  (lines) =>
+    recognizeClient(lines)?.id === 'coredns' ||
+    lines.some(({ raw }) => /\betcd\s+\S+\s*\{|plugin[ /]"?etcd|etcd plugin|path \/skydns/i.test(raw)),
 );
 
 function listensLocally({ target = '', remote = '' }: LogLine, lines: readonly LogLine[]): boolean {
@@ -168,7 +171,7 @@ export const NETWORK = inFamily('network', [
       PROXY_ALONE,
       GONE_ENDPOINT,
       likely(
-        /dial tcp(?: (?<target>\S{1,120}?))?: (?:connect: )?(?:i\/o timeout|operation was canceled|connection timed out)/,
+        /dial tcp(?: (?<target>\S{1,120}?))?: (?:connect: )?(?:i\/o timeout|connection timed out)/,
         // Images and discovery services are elsewhere.
         { blames: 'other', when: ({ raw }) => !/:53: |\bpull\b|discovery[:.]/.test(raw) },
       ),
@@ -276,7 +279,7 @@ export const NETWORK = inFamily('network', [
     lineRules: [
       LOST_PACKETS,
       likelyInLine(
-        /(?:127\.0\.0\.1|localhost):2379 exceeded header timeout|TLS handshake timeout|SSL connection timeout|has no server available|no (?:live|healthy) upstream/i,
+        /(?:127\.0\.0\.1|localhost):2379 exceeded header timeout|TLS handshake timeout|SSL connection timeout/i,
         { blames: 'other', when: (line, _match, lines) => !isEndedWatch(line, lines) },
       ),
     ],

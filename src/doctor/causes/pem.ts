@@ -1,8 +1,8 @@
 /** Files that openssl makes: their form, and what their configuration lacks. */
 import { t } from '../../base/language.ts';
-import { anyCaseOf } from '../any-of.ts';
 import { ifText } from '../log/whole-text.ts';
 import { isIpAddress } from '../rules/evidence-queries.ts';
+import { detectFileInTwoRoles } from '../rules/file-roles.ts';
 import { detectOtherKey } from '../rules/printed-certificates.ts';
 import { asks, createStopCauses, inFamily, likely, likelyInLine, states, statesInLine } from './family.ts';
 
@@ -17,7 +17,11 @@ export const PEM = createStopCauses('file', [
     lineRules: [
       likely(/tls: private key (?:type )?does not match public key/),
       likely(/tls: invalid signature by the (?:server|client) certificate/, { blames: 'other' }),
-      statesInLine(/key values mismatch|KEY_VALUES_MISMATCH|x509_check_private_key/i),
+      statesInLine(
+        /key values mismatch|KEY_VALUES_MISMATCH|x509_check_private_key|inconsistencies between private key and cert/i,
+      ),
+      // Java does not compare them, so etcd finds the signature of the handshake wrong.
+      likely(/remote error: tls: error decrypting message/, { when: ({ side }) => side !== 'acceptor' }),
     ],
     observe: detectOtherKey,
     words: [
@@ -52,17 +56,23 @@ export const PEM = createStopCauses('file', [
         /x509: unsupported (?:public|private) key/,
       ]),
       // curl and openssl ask for it; etcd and etcdctl cannot.
-      likelyInLine(/^Enter (?:PEM pass ?phrase|pass phrase for )/, {
+      likelyInLine(/^Enter (?:PEM pass ?phrase|pass phrase for )|private key is encrypted/, {
         blames: 'nobody',
         title: t`The key is encrypted with a passphrase`,
       }),
+      statesInLine(/bad.decrypt|bad.password.read|interrupted or cancelled/i),
       statesInLine(
-        /bad decrypt|BAD_DECRYPT|bad password read|BAD_PASSWORD_READ|interrupted or cancelled|unable to load (?:Private|key)|Could not (?:read|find) private key|does not contain valid private key|could not find a PKCS ?#8 private key|InvalidKeySpecException|algid parse error/i,
+        /does not contain valid private key(?:: (?<file>\S{1,300}))?|could not find a PKCS ?#8 private key|InvalidKeySpecException|algid parse error/i,
+        {
+          title: t`Java reads only unencrypted PKCS#8 keys ("BEGIN PRIVATE KEY")`,
+          words: t`Convert the key, and give the client the new file.`,
+          commands: ['openssl pkcs8 -topk8 -nocrypt -in {file} -out key-pkcs8.pem'],
+        },
       ),
     ],
     leadsTo: ['self-signed-server', 'certificate-not-pem'],
     words: [
-      t`Check the first lines. If they contain ENCRYPTED, remove the passphrase; otherwise install the right key file. Java accepts only PKCS#8 ("BEGIN PRIVATE KEY"), which the second command writes.`,
+      t`If the key’s first lines say ENCRYPTED, remove the passphrase. Otherwise install the right key file.`,
       t`For another kind of key make a new one, ECDSA P-256 is a good choice, and have its certificate issued.`,
     ],
     commands: ['head -3 {file}', 'openssl pkey -in {file} -out key-without-passphrase.pem'],
@@ -85,20 +95,6 @@ export const PEM = createStopCauses('file', [
         { blames: 'nobody' },
       ),
       likely(/remote error: tls: error decoding message/),
-      likelyInLine(
-        anyCaseOf([
-          /unable to load (?:X509 )?certificate\b/,
-          /Could not (?:read|find) certificate/,
-          /unable to set .{0,40}client certificate/,
-          /could not load PEM client certificate(?!.{0,200}(?:bad decrypt|no such file|permission))/,
-          'data does not contain any valid RSA or ECDSA certificates',
-          'does not contain valid certificates',
-          'found no certificates in input stream',
-          'PEM_NO_START_LINE',
-          /PEM routines:\S{0,40}no start line/,
-          'Invalid cert chain file',
-        ]),
-      ),
     ],
     words: t`Check the file, and copy it again from its source; issue the certificate again if it breaks a rule. The second command repairs a binary certificate (DER), another label and a byte-order mark, the third takes a key out of a PKCS#12 file.`,
     commands: [
@@ -122,6 +118,7 @@ export const PEM = createStopCauses('file', [
         /tls: (?:failed to find .{0,60}PEM block.{0,60} after skipping PEM blocks of the following types: (?<types>\[(?!(?:TRUSTED|X509) CERTIFICATE\b)[^\]]*\])|found a certificate rather than a key|failed to find certificate PEM data in certificate input, but did find a private key|failed to find PEM block with type ending in)|PEM inputs may have been switched/,
       ),
     ],
+    observe: detectFileInTwoRoles,
     leadsTo: ['certificate-not-pem', 'wrong-ca', 'server-san-missing', 'peer-without-client-auth'],
     words: t`Compare each setting with what its file holds: the first line of each PEM block says what it is. Issue a certificate for the member where it has none.`,
     commands: ['grep -h BEGIN CERTIFICATE-FILE KEY-FILE CA-FILE'],

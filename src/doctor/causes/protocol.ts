@@ -20,7 +20,16 @@ import { detectBalancer, PROXY_SAYS } from '../rules/proxies.ts';
 import { hasReleaseBefore } from '../rules/releases.ts';
 import { detectTlsInterception } from '../rules/trust.ts';
 import { onlyIf } from '../types.ts';
-import { inFamily, likely, likelyInLine, possible, possibleInLine, states, statesInLine } from './family.ts';
+import {
+  inFamily,
+  likely,
+  likelyInLine,
+  possible,
+  possibleInLine,
+  states,
+  statesInLine,
+  UPDATE_MEMBER,
+} from './family.ts';
 
 export { detectInvalidCipherSuites } from '../rules/protocol.ts';
 
@@ -63,10 +72,11 @@ export const PROTOCOL = inFamily('protocol', [
     leadsTo: ['http-to-tls-port', 'tls-to-http-port', 'cluster-id-mismatch'],
     // Members that cannot reach each other have no quorum, so "member update" would time out if it came first.
     words: [
-      t`First restore the quorum: set --listen-peer-urls back to the scheme that the other members dial (usually http://) and restart. Then, one member at a time, run "member update", set its peer URLs to https://, and restart it.`,
+      t`Reconnect the members first: set --listen-peer-urls back to the scheme that the others dial (usually http://) and restart. Then move one member at a time to https.`,
+      onlyIf('quorum', t`For each member, run "member update", set its peer URLs to https://, and restart it.`),
       t`Keep the peer certificate settings on all members throughout. No data is lost.`,
     ],
-    commands: ['etcdctl member list', 'etcdctl member update ID --peer-urls=https://ADDRESS:2380'],
+    commands: ['etcdctl member list', UPDATE_MEMBER],
     fixedBy: 'peer-tls',
   },
   {
@@ -241,7 +251,7 @@ export const PROTOCOL = inFamily('protocol', [
       statesInLine(
         /not allowed\s+in FIPS 140-only mode|FIPS 140-only|tls: no FIPS compatible|FIPS 140-3 requires|fips140: |disabled for fips|FIPS mode requested|FIPS_mode_set|use of (?:X25519|Ed25519|ChaCha20|MD5|SHA-1) is not allowed/i,
       ),
-      possibleInLine(/handshake failure|HANDSHAKE_FAILURE/i, { blames: 'nobody' }),
+      possibleInLine(/(?<!SSL )handshake.failure/i, { blames: 'nobody' }),
     ],
     observe: [detectMembersWithoutCommonTls, detectRefusedTlsVersion, detectNoCommonCipher],
     words: [
@@ -273,7 +283,7 @@ export const PROTOCOL = inFamily('protocol', [
           /first record does not look like a TLS handshake.{0,80}nginx/,
           'tls: no application protocol',
           'ALERT_NO_APPLICATION_PROTOCOL',
-          /(?:502 Bad Gateway|503 Service Unavailable|400 No required SSL certificate|The plain HTTP request was sent to HTTPS port)/,
+          /(?:400 No required SSL certificate|The plain HTTP request was sent to HTTPS port)/,
         ]),
         { blames: 'nobody' },
       ),

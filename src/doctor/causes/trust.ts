@@ -3,20 +3,30 @@
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
 import type { LogLine } from '../evidence.ts';
-import { CURL_UNVERIFIED, isCurlWithoutCa, lacksCa, readTypedCommands } from '../log/typed-command.ts';
+import { lacksCa } from '../log/typed-command.ts';
 import { ifText } from '../log/whole-text.ts';
-import { NO_SYSTEM_CAS, OF_JAVA } from '../rules/client-messages.ts';
+import { isRefusedGateway } from '../refused-usage.ts';
+import { NO_SYSTEM_CAS } from '../rules/client-messages.ts';
+import { detectWithheldCertificate } from '../rules/client-tls-settings.ts';
 import { detectOlderCa, detectPrintedOtherIssuer } from '../rules/printed-certificates.ts';
 import { detectAutoTlsWithoutAuth } from '../rules/setting.ts';
 import { detectAutoTls, detectClientWithoutCa, detectMissingTrustedCa, detectUnacceptableCa } from '../rules/trust.ts';
-import { inFamily, likely, likelyInLine, possibleInLine, statesInLine } from './family.ts';
+import type { LineRule } from '../types.ts';
+import { inFamily, likely, likelyInLine, statesInLine } from './family.ts';
 
 /** In brackets Go adds why a CA of the right name did not match; a terminal may have cut that off. */
-const UNKNOWN = /^x509: certificate signed by unknown authority(?! \(p)/;
+export const UNKNOWN_AUTHORITY = /^x509: certificate signed by unknown authority(?! \(p)/;
+
+/** In a client's output the same error is the symptom "unknown-authority". */
+export const isOfMember = ({ program, side, port }: LogLine): boolean =>
+  program === 'etcd' || side === 'acceptor' || port === 'peer';
 
 /** A certificate that is refused for its dates, names or usages was signed by a known CA. */
 const namesOtherFault = (lines: readonly LogLine[]): boolean =>
   lines.some(({ raw }) => /x509: (?!certificate signed by unknown authority)/.test(raw));
+
+/** For etcd's own gateway, too, it is a symptom: the server certificate may only lack its intermediate. */
+const isRefusedByMember: LineRule['when'] = (line, _match, lines) => isOfMember(line) && !isRefusedGateway(line, lines);
 
 export const TRUST = inFamily('trust', [
   {
@@ -43,7 +53,7 @@ export const TRUST = inFamily('trust', [
         { blames: 'nobody' },
       ),
       statesInLine(
-        /certificate signature failure|asn1 encoding routines.{0,20}EVP lib|CERT_SIGNATURE_FAILURE|error 7 at 0 depth|invalid peer certificate: BadSignature|bad_cert,\s?invalid_signature|SEC_ERROR_BAD_SIGNATURE/i,
+        /certificate signature failure|signature check failed|asn1 encoding routines.{0,20}EVP lib|CERT_SIGNATURE_FAILURE|error 7 at 0 depth|invalid peer certificate: BadSignature|bad_cert,\s?invalid_signature|SEC_ERROR_BAD_SIGNATURE/i,
         { blames: 'nobody' },
       ),
     ],
@@ -98,16 +108,16 @@ export const TRUST = inFamily('trust', [
       'wrong-ca': t`Check the issuer of the certificate. If the trusted CA did not sign that issuer, the certificate comes from another CA.`,
     },
     lineRules: [
-      { match: UNKNOWN, certainty: 'possible', blames: 'other' },
-      possibleInLine(/unable to verify the first certificate|UNABLE_TO_VERIFY_LEAF_SIGNATURE|verify error:num=21:/i, {
-        blames: 'other',
-      }),
+      { match: UNKNOWN_AUTHORITY, certainty: 'possible', blames: 'other', when: isRefusedByMember },
       likelyInLine(/UNABLE_TO_GET_ISSUER_CERT\b|unable to get issuer certificate|verify error:num=2:/i, {
         blames: 'nobody',
       }),
     ],
     leadsTo: ['no-existing-cluster'],
-    words: t`Append the intermediate to the certificate file, after the certificate itself; this needs no restart. Or add the intermediate to the CA files, then restart the members one by one.`,
+    words: [
+      t`Append the intermediate CA to the certificate file, after the certificate itself. etcd needs no restart.`,
+      t`Or add the intermediate to the CA files, then restart the members one by one.`,
+    ],
     commands: [
       'cat LEAF.pem INTERMEDIATE.pem > server.pem',
       'openssl verify -CAfile CA-FILE -untrusted INTERMEDIATE.pem LEAF.pem',
@@ -123,46 +133,11 @@ export const TRUST = inFamily('trust', [
       'ca-file-empty': t`If openssl s_client lists no "Acceptable client certificate CA names", the CA file is empty; etcd does not report that at its start.`,
       'client-without-ca': t`If the client has neither --cacert nor ETCDCTL_CACERT (or its own option for it), it has no CA file.`,
     },
-    lineRules: [
-      { match: UNKNOWN, side: 'acceptor', program: ['etcd'], certainty: 'likely', blames: 'other' },
-      { match: UNKNOWN, program: ['etcd'], side: 'dialler', certainty: 'likely', blames: 'other' },
-      {
-        match: UNKNOWN,
-        certainty: 'likely',
-        blames: 'other',
-        when: ({ side, program }) => side === undefined || program !== 'etcd',
-      },
-      OF_JAVA,
-      likelyInLine(
-        anyCaseOf([
-          'unable to get local issuer certificate',
-          /PKIX path (?:building|validation) failed/,
-          'unable to find valid certification path',
-          'locally verify the issuer',
-          'UnknownIssuer',
-          'issuer name does not match subject',
-          /x509: (?:|["“][^"”]{0,120}["”] )certificate is not trusted/,
-          'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
-          /issuer (?:has been marked as not trusted|is not recognized|is unknown)/,
-          /SEC_ERROR_(?:UNKNOWN|UNTRUSTED)_ISSUER/,
-          /certificate is NOT trusted(?! by the host)/,
-          'server certificate verification failed. CAfile',
-          /UNTRUSTED_?ROOT/,
-          'RemoteCertificateChainErrors',
-          /bad_cert,\s?unknown_ca/,
-          'does not chain with any of the trust anchors',
-          'SELF_SIGNED_CERT_IN_CHAIN',
-          /\b19: self[- ]signed certificate in/,
-          /self[- ]signed certificate in certificate chain/,
-          /verify error:num=(?:19|20):/,
-        ]),
-        { blames: 'nobody', when: ({ raw }, _match, lines) => !(CURL_UNVERIFIED.test(raw) && isCurlWithoutCa(lines)) },
-      ),
-    ],
-    observe: [detectUnacceptableCa, detectMissingTrustedCa, detectPrintedOtherIssuer],
+    lineRules: { match: UNKNOWN_AUTHORITY, certainty: 'likely', blames: 'other', when: isRefusedByMember },
+    observe: [detectWithheldCertificate, detectUnacceptableCa, detectMissingTrustedCa, detectPrintedOtherIssuer],
     leadsTo: ['no-existing-cluster'],
     words: [
-      t`On the side that refuses, check the CA file: its subject must be the issuer of the certificate. Correct the file or the certificate.`,
+      t`Give the side that refuses the CA that signed the certificate, or reissue the certificate from a CA that it trusts.`,
       t`A member reads its CA file only when it starts, so restart it after a change. A member with --client-cert-auth but no --trusted-ca-file (or the same for peers) trusts none of your CAs: configure the file.`,
     ],
     commands: [
@@ -180,26 +155,15 @@ export const TRUST = inFamily('trust', [
       NO_SYSTEM_CAS,
       { match: /x509: failed to load system roots and no roots provided/, certainty: 'likely', blames: 'nobody' },
       likelyInLine(/certificate is not standards compliant/, { blames: 'nobody' }),
-      { match: UNKNOWN, program: ['etcdctl', 'curl'], side: 'dialler', certainty: 'possible', blames: 'nobody' },
-      likelyInLine(
-        /^Error: +context deadline exceeded|(?:etcd cluster is unavailable or misconfigured|failed to check the health of member).*x509: ?certificate signed by unknown authority(?! \(p)/,
-        { blames: 'nobody', when: ifText((lines) => lacksCa(lines) && !namesOtherFault(lines)) },
-      ),
-      likelyInLine(
-        /\bcurl: \(60\).*(?:local issuer certificate|marked as not trusted|issuer is not recognized|SEC_ERROR_UNKNOWN_ISSUER)/i,
-        { blames: 'nobody', when: ifText(isCurlWithoutCa) },
-      ),
-      // Browsers, wget and PowerShell ask the system.
-      likelyInLine(
-        /ERR_CERT_AUTHORITY_INVALID|doesn['’]t have a known issuer|Could not establish trust relationship for the SSL/,
-        { blames: 'nobody' },
-      ),
-      // Who scrapes metrics has no CA of etcd unless it is given.
-      likelyInLine(/\/metrics\b.{0,200}signed by unknown authority/, { blames: 'nobody' }),
-      likelyInLine(/certificate verify failed(?!:)/, {
+      likelyInLine(/^Error: +context deadline exceeded/, {
         blames: 'nobody',
-        when: ifText((lines) => readTypedCommands(lines).isReachedWithCa),
+        when: ifText((lines) => lacksCa(lines) && !namesOtherFault(lines)),
       }),
+      // Browsers and PowerShell ask the system.
+      likelyInLine(/ERR_CERT_AUTHORITY_INVALID|Could not establish trust relationship for the SSL/, {
+        blames: 'nobody',
+      }),
+      statesInLine(/\bno CA file specified|\bno \w{1,20}_ssl_trusted_certificate for/, { blames: 'nobody' }),
     ],
     observe: detectClientWithoutCa,
     leadsTo: ['wrong-ca', 'intermediate-missing'],

@@ -12,13 +12,13 @@ const WORDINGS: readonly (readonly [id: string, name: string, RegExp])[] = [
   [
     'kube-apiserver',
     'kube-apiserver',
-    /\bkube-apiserver\b|\/registry \[https?:|--etcd-servers\b|\boptions\.go:\d+\] external host/,
+    /(?<!\/)\bkube-apiserver\b|\/registry \[https?:|--etcd-servers\b|\boptions\.go:\d+\] external host/,
   ],
-  ['haproxy', 'HAProxy', /\bhaproxy\b|\bServer \S{1,200} is DOWN, reason: |has no server available/i],
+  ['haproxy', 'HAProxy', /\bhaproxy\b|\bServer \S{1,200} is DOWN\b|has no server available/i],
   ['nginx', 'nginx', /\bnginx: \[|, upstream: "|\[emerg\] \d+#\d+: /],
   ['prometheus', 'Prometheus', /"lastError"|\bscrape[ _](?:pool|manager)|\bGet \\?"https?:\S{1,260}\/metrics\b/],
   ['jetcd', 'jetcd', /\bjetcd\b|\bio\.(?:grpc|netty)\.|\bjavax\.net\.ssl\./],
-  ['wget', 'wget', /\bwget\b|^GnuTLS: |^Connecting to \S{1,300}\.\.\. /],
+  ['wget', 'wget', /\bwget\b|^GnuTLS: |^Connecting to \S{1,300}.{0,600}\.\.\. connected/],
   ['etcdctl', 'etcdctl', /\betcdctl\b|^Error: +(?:context deadline exceeded|unhealthy cluster)/],
   ['curl', 'curl', /(?:^|[$#] )curl[: ]/],
 ];

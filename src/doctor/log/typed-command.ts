@@ -20,22 +20,26 @@ const ELSEWHERE =
 const ANSWERS_ELSEWHERE = /healthy result from https?:\/\/(?!127\.|localhost|\[::1)/;
 const LISTENS_HERE = /listen[-_]client[-_]urls[= ]\S*(?:127\.|localhost|0\.0\.0\.0)/i;
 
-const listTyped = (lines: readonly LogLine[]): LogLine[] =>
+export const listTyped = (lines: readonly LogLine[]): LogLine[] =>
   lines.filter(({ raw, isOwn }) => COMMAND.test(raw) && (isOwn !== true || raw.startsWith('etcdctl')));
 
-/** What a member says of certificates, such as of one that it refuses, tells nothing of the client's files. */
+/** Whether the text shows an etcdctl command for https, and no CA for it. */
 export const lacksCa = (lines: readonly LogLine[]): boolean =>
-  lines.some(
-    ({ raw, program }) => /\betcdctl\b.{0,400}https:/.test(raw) || (program !== 'etcd' && /x509: /.test(raw)),
-  ) && !listTyped(lines).some(({ raw }) => CA.test(raw) || raw.includes('--insecure-skip-tls-verify'));
+  listTyped(lines).some(({ raw }) => /\betcdctl\b.{0,400}https:/.test(raw)) &&
+  !lines.some(({ raw }) => CA.test(raw) || raw.includes('--insecure-skip-tls-verify'));
 
-/** curl’s error for a server whose CA it does not know. */
-export const CURL_UNVERIFIED = /\bcurl: \(60\)/;
+const CURL = /(?:^|[$#] |sudo )curl (?=.{0,400}https:)/;
+/** As an option, or as curl -v and wget report it. The system's own bundle does not count. */
+const GIVES_CA =
+  /--ca-?(?:cert|file|path)|ETCDCTL_CA|CURL_CA_BUNDLE|(?:CAfile:|Loaded CA certificate) (?!'?(?:none|\S{0,80}\/(?:ca-certificates|ca-bundle)\.crt))/;
+const WGET = /^Connecting to \S{1,300}.{0,600}\.\.\. connected/;
 
-/** curl verified with the CAs of its system. */
-export const isCurlWithoutCa = judgeOnce(
-  (lines) => lines.some(({ raw }) => CURL_UNVERIFIED.test(raw)) && !lines.some(({ raw }) => /--cacert\b/.test(raw)),
-);
+/** Whether etcdctl, curl or wget had a CA file; undefined if the text does not show how it was run. */
+export const hasCa = judgeOnce((lines): boolean | undefined => {
+  if (lines.some(({ raw, program }) => program !== 'etcd' && GIVES_CA.test(raw))) return true;
+  if (lines.some(({ raw }) => GIVEN_BY_TOOL.test(raw))) return undefined;
+  return lacksCa(lines) || lines.some(({ raw }) => CURL.test(raw) || WGET.test(raw)) ? false : undefined;
+});
 
 /** Whether the text shows a client that dials with TLS, and no certificate that it was given. */
 export const lacksCertificate = judgeOnce(
@@ -44,8 +48,13 @@ export const lacksCertificate = judgeOnce(
     !lines.some(({ raw }) => CERTIFICATE.test(raw) || GIVEN_BY_TOOL.test(raw)),
 );
 
+/** In an excerpt of a client's configuration. etcd's own setting has a dash. */
+const CERTIFICATE_SETTING = /^(?:cert|cert_file|certFile|tls_cert_file)\s*[:=]\s*\S/;
+
 export const hasCertificate = judgeOnce(
-  (lines) => readClientFiles(lines) !== undefined || lines.some(({ raw }) => GIVEN_BY_TOOL.test(raw)),
+  (lines) =>
+    readClientFiles(lines) !== undefined ||
+    lines.some(({ raw }) => GIVEN_BY_TOOL.test(raw) || CERTIFICATE_SETTING.test(raw)),
 );
 
 /** Whether each command names only endpoints elsewhere, and none answers: what it dials here, it was told by etcd. */

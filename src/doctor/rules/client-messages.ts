@@ -97,16 +97,6 @@ export const NO_SYSTEM_CAS = saysInLine(
   },
 );
 
-/** Java has CAs of its own, and never reads those of the system. */
-export const OF_JAVA = saysInLine(/PKIX path (?:building|validation) failed/, {
-  title: t`The Java program does not trust the CA of etcd’s certificate`,
-  words: t`Give the client the file of that CA: jetcd takes it with sslContext(ssl -> ssl.trustManager(new File("ca.crt"))). Or add it to the trust store of this Java, and restart the program.`,
-  commands: [
-    'keytool -importcert -cacerts -alias etcd-ca -file ca.crt',
-    'openssl s_client -connect {target} -showcerts </dev/null | grep issuer',
-  ],
-});
-
 /** kubeadm and K3s open it for Prometheus. */
 export const METRICS_PORT = saysInLine(/(?:--endpoints?[= ]|"target":")[^\s"]{0,120}:2381\b/, {
   when: ({ program }) => program !== 'etcd',

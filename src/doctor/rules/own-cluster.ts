@@ -10,8 +10,8 @@ import { listMemberLists, type MemberList } from './member-lists.ts';
 
 const STEPS: Steps = {
   words: [
-    t`On the member that was added last, and on no other: stop etcd, set --initial-cluster-state=existing, and list all members in --initial-cluster, with itself.`,
-    t`It has data of its own small cluster now. Move that aside (keep it until all is well), and start the member with an empty directory: it copies the data from the others. Their data stays as it is.`,
+    t`On the added member only: stop etcd, move its data directory aside, set --initial-cluster-state=existing, and start it.`,
+    t`Its --initial-cluster must list all members, including itself. It copies the data from the others; keep the old directory until it has.`,
     t`If the others do not list it yet, announce it with "member add" first; one that is listed needs no second one.`,
   ],
   commands: ['etcdctl --endpoints=PEER:2379 member list', ({ settings }) => settings],
@@ -120,14 +120,14 @@ function compareSettings({ lines, members, told = [] }: Evidence): Sign | [] {
     lines.some(({ raw }) => /\bmember add\b|\bunstarted\b/.test(raw));
   const remade = told.find(({ event }) => event === 'host-remade' || event === 'disk-lost');
   const [member, ...others] = members.filter(({ settings }) => settings.length > 0);
-  if (
-    (!isAdded && remade === undefined) ||
-    foreign.length === 0 ||
-    member === undefined ||
-    others.length > 0 ||
-    !startsAnew(member)
-  )
-    return [];
+  if ((!isAdded && remade === undefined) || foreign.length === 0 || others.length > 0) return [];
+  if (member === undefined) {
+    const mismatch = foreign.filter(({ raw }) => /mismatch/i.test(raw));
+    // With "existing" it would have taken the cluster's ID, unless it has older data: the steps cover both.
+    const text = [t`The added member has another cluster ID.`, ...mismatch.slice(0, 1).map(quoteLine)];
+    return isAdded && mismatch.length > 0 ? { text, lines: mismatch, ...STEPS } : [];
+  }
+  if (!startsAnew(member)) return [];
   return {
     text: [
       ...(remade ? [quoteTold(remade)] : []),

@@ -3,11 +3,10 @@ import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { findClientFiles, formatClientFlags } from '../fix/client-files.ts';
-import { readTypedCommands } from '../log/typed-command.ts';
-import { quoteLine } from '../observe.ts';
+import { listTyped, readTypedCommands } from '../log/typed-command.ts';
+import { getLineValues, quoteLine } from '../observe.ts';
 import type { Printed } from '../printed/types.ts';
 import type { Steps } from '../types.ts';
-import { detectMissingTlsSettings } from './client-tls-settings.ts';
 import type { Measured } from './frame.ts';
 import { judgePlans } from './printed-certificates.ts';
 
@@ -139,7 +138,8 @@ function detectOldEtcdctl({ door, lines }: Evidence): Measured | [] {
       ...(isOfToday ? [t`This etcdctl speaks API 2 and ignores --cacert and ETCDCTL_CACERT.`] : []),
       ...refused.slice(0, 2).map(quoteLine),
     ],
-    lines: refused,
+    // Without the command it may have been given the file, but a wrong one.
+    ...(listTyped(typed).length > 0 ? { lines: refused } : { certainty: 'possible' as const }),
     words: [
       t`The cluster itself need not have a fault. This etcdctl speaks API 2, as its error shows: there the files are --ca-file, --cert-file and --key-file, or ETCDCTL_CA_FILE, ETCDCTL_CERT_FILE and ETCDCTL_KEY_FILE.`,
       t`Better use API 3, which has the keys of today’s programs: with ETCDCTL_API=3 the flags are --cacert, --cert and --key.`,
@@ -196,31 +196,28 @@ export function detectBareEtcdctl(evidence: Evidence): Measured | [] {
 }
 
 const REFUSED_NAME =
-  /upstream SSL certificate does not match "(?<nginx>[^"]{1,253})"|hostname '(?<python>[^']{1,253})' doesn't match|no appropriate commonName or subjectAltName|Hostname (?<java>\S{1,253}) not verified|(?<address>[\w.-]{1,253}):\d{1,5}: SSL_set_tlsext_host_name failed/;
+  /upstream SSL certificate does not match "(?<nginx>[^"]{1,253})"|hostname '(?<python>[^']{1,253})' doesn't match|no appropriate commonName or subjectAltName|Hostname (?<java>\S{1,253}) not verified|(?<address>[\w.-]{1,253}):\d{1,5}: SSL_set_tlsext_host_name failed|certificate host mismatch/;
+
+const APISIX_NAME: Steps = {
+  words: [
+    t`Set deployment.etcd.tls.sni to a DNS name in etcd’s server certificate. APISIX does not match IP addresses.`,
+    t`If the certificate has no DNS name, reissue it with one.`,
+  ],
+  commands: ['openssl s_client -connect {target} </dev/null 2>/dev/null | openssl x509 -noout -ext subjectAltName'],
+};
 
 /** Names that clients look for in etcd's certificate, in words that only they use. */
-export function detectNamesOfClients({ door, lines }: Evidence): Measured | [] {
+export function detectNamesOfClients({ door, lines, program }: Evidence): Measured | [] {
   const found = door === 'lines' ? lines.filter(({ raw }) => REFUSED_NAME.test(raw)) : [];
   const name = found.flatMap(({ raw }) => Object.values(REFUSED_NAME.exec(raw)?.groups ?? {})).find(Boolean);
-  const isOfApisix = lines.some(({ raw }) =>
-    /\bapisix\b|\[lua\] (?:v3|config_etcd|conf_server|health_check)\.lua/i.test(raw),
-  );
-  if (found.length === 0) return [];
-  const steps = {
-    words: [
-      t`The certificate of etcd has to name {name}. Let the client dial a name that it has, or issue the certificate again with this one.`,
-      t`APISIX looks for the name of "sni" in the section etcd.tls, if it is set: write a name of the certificate there. An address cannot be sent as the name.`,
-    ],
-    commands: [
-      'openssl s_client -connect {name}:2379 </dev/null 2>/dev/null | openssl x509 -noout -ext subjectAltName',
-    ],
-  };
+  const [first] = found;
+  if (first === undefined) return [];
   return {
     id: 'server-san-missing',
     text: found.slice(0, 3).map(quoteLine),
     lines: found,
-    ...(name !== undefined && { values: { name, target: name } }),
-    ...(isOfApisix && { ...steps }),
+    values: { ...getLineValues(first), ...(name !== undefined && { name, target: first.target ?? name }) },
+    ...(program?.id === 'apisix' && APISIX_NAME),
   };
 }
 
@@ -228,7 +225,6 @@ export function detectNamesOfClients({ door, lines }: Evidence): Measured | [] {
 const RULES: readonly ((evidence: Evidence) => Measured | Measured[])[] = [
   detectChangingAnswers,
   detectForeignCa,
-  detectMissingTlsSettings,
   detectOldEtcdctl,
   judgePlans,
 ];

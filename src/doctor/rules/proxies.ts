@@ -71,8 +71,12 @@ const CUT_OFF =
 
 /** One that reads the requests has a certificate of its own, and etcd never sees that of the client. */
 const ENDS_TLS =
-  /\b(?:AWS )?ALB\b|application (?:load ?balancer|gateway)|\bACM certificate|(?:TLS|SSL)[- ](?:termination|offload\w*)|terminat\w+ (?:the )?(?:TLS|SSL|https)|\bssl_certificate\s+\/|\bbind\b.*\bssl crt\b|\bproxy_pass\s+https?:|\bgrpc_pass\b|^mode http\b|kind: Ingress$/i;
+  /\b(?:AWS )?ALB\b|application (?:load ?balancer|gateway)|\bACM certificate|(?:TLS|SSL)[- ](?:termination|offload\w*)|terminat\w+ (?:the )?(?:TLS|SSL|https)|\bssl_certificate\s+\/|\bbind\b.*\bssl crt\b|kind: Ingress$/i;
+/** It may also be etcd's client itself, with a certificate of its own: then its errors are a client's. */
+const READS_REQUESTS = /\bproxy_pass\s+https?:|\bgrpc_pass\b|^mode http\b/;
 const FORWARDS = /^mode tcp\b|^stream\s*\{|ssl[-_]?passthrough|IngressRouteTCP|\bNLB\b|\blayer 4\b/i;
+/** The proxy's own error about its connection to etcd. */
+const OF_BACKEND = /, upstream: "|, reason: (?:Layer\d|Socket error)/;
 const FAILS =
   /deadline exceeded|bad certificate|certificate required|didn't provide a certificate|handshake|unhealthy|code = Unavailable|UNAVAILABLE/;
 const IDLE = /\btimeout (?:client|server|tunnel)\b|proxy_timeout|idle[ _-]?timeout|every \d+ ?(?:s|sec\w*|min\w*)\b/i;
@@ -104,9 +108,12 @@ const ofEndedTls = (named: LogLine, failed: readonly LogLine[]): Sign => ({
 });
 
 /** A load balancer in front of etcd that its clients' requests do not get through. */
-export const detectBalancer: Rule = inText(({ lines }) => {
+export const detectBalancer: Rule = inText(({ lines, clientSettings }) => {
   const forwards = lines.some(({ raw }) => FORWARDS.test(raw));
-  const ends = forwards ? undefined : lines.find(({ raw, program }) => program !== 'etcd' && ENDS_TLS.test(raw));
+  const isClient = clientSettings?.certificate !== undefined || lines.some(({ raw }) => OF_BACKEND.test(raw));
+  const endsTls = ({ raw, program }: LogLine): boolean =>
+    program !== 'etcd' && (ENDS_TLS.test(raw) || (!isClient && READS_REQUESTS.test(raw)));
+  const ends = forwards ? undefined : lines.find(endsTls);
   const failed = lines.filter(
     (line) => line !== ends && FAILS.test(line.raw) && !/\bx509: |no such host/.test(line.raw),
   );

@@ -6,7 +6,7 @@ import { statesInLine } from '../causes/family.ts';
 import type { LogLine } from '../evidence.ts';
 import { isServedAt } from '../log/handed-out.ts';
 import type { Symptom } from '../types.ts';
-import { CERTIFICATE_CAUSES, DIAL } from './shared.ts';
+import { CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
 
 /** etcd dials its own client port and logs errors in the words of its gRPC release. */
 const DIALS_ITSELF =
@@ -48,7 +48,13 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
         when: (line, _match, lines) => isFromGateway(line, lines),
       }),
     ],
-    candidates: ['server-without-client-auth', 'wrong-ca', 'ca-same-name-other-key', 'certificate-expired'],
+    candidates: [
+      'server-without-client-auth',
+      'wrong-ca',
+      'intermediate-missing',
+      'ca-same-name-other-key',
+      'certificate-expired',
+    ],
     decide: [
       t`etcd’s own line "rejected connection" at the same second, from its own address or 127.0.0.1, has the reason.`,
       t`Run "openssl x509 -noout -ext extendedKeyUsage -in" with the server’s certificate: without clientAuth ("TLS Web Client Authentication") etcd refuses itself.`,
@@ -68,9 +74,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
           /General (?:Open)?SslEngine problem/,
           'curl failed to verify the legitimacy',
           'certificate verification probably failed',
-          'unable to verify the first certificate',
           'remote certificate is invalid',
-          'UNABLE_TO_VERIFY_LEAF',
           /Unable to verify the server.{0,3}s certificate/,
         ]),
       ),
@@ -79,8 +83,10 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
       'wrong-ca',
       'client-without-ca',
       'server-san-missing',
+      'intermediate-missing',
       'ca-same-name-other-key',
       'certificate-expired',
+      'certificate-not-yet-valid',
       'self-signed-server',
     ],
     rareCauses: CERTIFICATE_CAUSES,
@@ -130,6 +136,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
           'etcd connection timeout',
           'NoServerAvailableError',
           // gRPC in Java
+          'java.util.concurrent.TimeoutException',
           'Keepalive failed. The connection is likely gone',
           'Network closed for unknown reason',
           /deadline exceeded after \S{1,20}s?\. \[/,
@@ -142,6 +149,8 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
           // Cilium
           /waiting for etcd session|Ensure that etcd is running on/,
           'Unable to setup kvstore',
+          // HAProxy, nginx and Envoy
+          /has no server available|no (?:live|healthy) upstream|502 Bad Gateway/,
           // The API server’s own checks (/healthz, /readyz)
           /\[-\]etcd(?:-readiness)? failed/,
           /dial tcp \S{1,120}: (?:connect|getsockopt): c[a-z ]{0,12}\W{0,3}$/,
@@ -149,21 +158,37 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
       ),
     ],
     isVague: true,
-    candidates: [
-      'member-down',
-      'client-without-certificate',
-      'wrong-ca',
-      'server-san-missing',
-      'http-to-tls-port',
-      'certificate-expired',
-      'peer-unreachable',
-    ],
-    rareCauses: [...CERTIFICATE_CAUSES, 'tls-to-http-port', 'proxy-without-http2'],
+    candidates: ['member-down', ...HANDSHAKE_CAUSES, 'peer-unreachable', 'silent-port'],
+    rareCauses: [...CERTIFICATE_CAUSES, 'proxy-without-http2'],
     decide: [
-      t`Check the surrounding lines: in Java the last "Caused by", in Python the first exception; with a gRPC library set GRPC_VERBOSITY=debug.`,
+      t`Check the surrounding lines: in Java the last "Caused by", in Python the first exception; with a gRPC library set GRPC_VERBOSITY=debug. jetcd reports only a timeout unless it has waitForReady(false).`,
       t`Run etcdctl endpoint status with the same endpoint, CA, certificate and key: it shows the reason where these clients do not.`,
       DIAL,
     ],
+  },
+  {
+    id: 'gateway-unavailable',
+    example: '503 Service Unavailable',
+    meaning: t`The port answers, but requests over HTTP get no result.`,
+    lineRules: [
+      statesInLine(
+        /\bService Unavailable\b|returned error: 503|^\{"code": ?14,|list of machines from \S{1,260}: TimeoutError/,
+      ),
+    ],
+    candidates: ['server-without-client-auth', 'member-down', 'silent-port', 'proxy-without-http2'],
+    rareCauses: ['proxy-in-environment', 'peer-unreachable', 'slow-disk', 'majority-lost'],
+    decide: [DIAL],
+  },
+  {
+    id: 'path-not-found',
+    example: '404 page not found',
+    meaning: t`The port answers, but does not serve the requested path.`,
+    lineRules: [
+      statesInLine(/404 page not found|wrong status, code: 404|ERROR 404: Not Found|Etcd3Exception: Not Found/),
+    ],
+    candidates: ['etcdctl-api-version', 'client-dials-peer-port', 'listens-elsewhere'],
+    rareCauses: ['request-wrong'],
+    decide: [DIAL],
   },
   {
     id: 'client-files-unusable',
@@ -171,10 +196,30 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     meaning: t`The client cannot use its own certificate or key, so it did not connect to the server.`,
     lineRules: [
       statesInLine(
-        /curl: \(58\)(?!.{0,20}SSL peer)|unable to set private key file|could not load client cert(?:ificate)?\b|(?:unable|failed) to load client (?:certificate|key|cert)/i,
+        anyCaseOf([
+          /curl: \(58\)(?!.{0,20}SSL peer)/,
+          /unable to set (?:private key file|.{0,40}client certificate)/,
+          /(?:could not|unable to|failed to) load (?:PEM )?client (?:cert|key)/,
+          /unable to load (?:(?:X509 )?certificate\b|Private|key)/,
+          /Could not (?:read|find) (?:certificate|private key)/,
+          'No Private Key found in',
+          /does not contain (?:any valid RSA or ECDSA|valid) certificates/,
+          'found no certificates in input stream',
+          /PEM_NO_START_LINE|PEM routines:\S{0,40}no.start.line/,
+          '[SSL] PEM lib',
+          'Invalid cert chain file',
+          'Failed to create security handshaker',
+        ]),
       ),
     ],
-    candidates: ['key-mismatch', 'key-not-parsable', 'file-unreadable', 'file-missing'],
+    candidates: [
+      'key-mismatch',
+      'key-not-parsable',
+      'wrong-file-content',
+      'certificate-not-pem',
+      'file-unreadable',
+      'file-missing',
+    ],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
       t`Compare the public keys: "openssl x509 -noout -pubkey -in" with the certificate and "openssl pkey -pubout -in" with the key must print the same.`,

@@ -9,7 +9,7 @@ import type { LogLine } from '../evidence.ts';
 import { isBriefDelay } from '../log/recovered.ts';
 import { hasTlsError, ifText } from '../log/whole-text.ts';
 import type { Symptom } from '../types.ts';
-import { CERTIFICATE_CAUSES, DIAL } from './shared.ts';
+import { CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
 
 /** More elections of one member than its start and one without a winner. */
 const OFTEN = 3;
@@ -180,6 +180,7 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
         [
           'context deadline exceeded',
           'i/o timeout',
+          /dial tcp\b.{0,120}: operation was canceled/,
           /keepalive ping (?:failed|not acked)/,
           /time(?:d )?out waiting for (?:etcd|the condition)/,
           'SubConns are in TransientFailure',
@@ -206,18 +207,8 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
       ),
     ],
     isVague: true,
-    candidates: [
-      'member-down',
-      'peer-unreachable',
-      'client-without-certificate',
-      'wrong-ca',
-      'server-san-missing',
-      'client-dials-peer-port',
-      'http-to-tls-port',
-      'proxy-in-environment',
-      'slow-disk',
-    ],
-    rareCauses: [...CERTIFICATE_CAUSES, 'silent-port', 'tls-to-http-port', 'majority-lost'],
+    candidates: ['member-down', 'peer-unreachable', ...HANDSHAKE_CAUSES, 'proxy-in-environment', 'slow-disk'],
+    rareCauses: [...CERTIFICATE_CAUSES, 'silent-port', 'majority-lost'],
     decide: [
       t`etcdctl endpoint status with the same flags shows the reason where endpoint health does not.`,
       DIAL,

@@ -2,6 +2,7 @@
 
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
+import { DATE_WITHOUT_TIMES } from '../causes/dates.ts';
 import { states, statesInLine } from '../causes/family.ts';
 import type { LogLine } from '../evidence.ts';
 import type { Symptom } from '../types.ts';
@@ -32,6 +33,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
       'ca-same-name-other-key',
       'certificate-expired',
       'client-without-ca',
+      'intermediate-missing',
       'self-signed-server',
     ],
     rareCauses: [...CERTIFICATE_CAUSES, 'client-without-certificate', 'client-dials-peer-port', 'no-common-version'],
@@ -68,11 +70,9 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
       states(BAD, {
         when: (line, _match, lines) => !accepted(line) && !betweenPeers(line) && !isFromGateway(line, lines),
       }),
-      states(
-        /remote error: tls: (?:unsupported certificate|access denied|handshake failure|error decrypting message|unrecognized name)/,
-      ),
+      states(/remote error: tls: (?:unsupported certificate|access denied|handshake failure|unrecognized name)/),
       statesInLine(
-        /alert (?:bad certificate|unsupported certificate|certificate unknown|access denied|handshake failure)|ALERT_(?:BAD_CERTIFICATE|HANDSHAKE_FAILURE|CERTIFICATE_UNKNOWN)/i,
+        /alert (?:bad certificate|unsupported certificate|certificate unknown|access denied|handshake failure)|ALERT_(?:BAD_CERTIFICATE|HANDSHAKE_FAILURE|CERTIFICATE_UNKNOWN)|"SSL fatal error"/i,
       ),
     ],
     candidates: [
@@ -83,7 +83,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
       'ca-same-name-other-key',
       'client-name-not-allowed',
     ],
-    rareCauses: [...CERTIFICATE_CAUSES, 'no-common-version'],
+    rareCauses: [...CERTIFICATE_CAUSES, 'no-common-version', 'client-dials-peer-port'],
     decide: [
       ACCEPTOR_LOG,
       t`Check whether the client has a certificate at all (--cert and --key, or ETCDCTL_CERT and ETCDCTL_KEY).`,
@@ -107,7 +107,8 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     meaning: t`The other end refused a certificate by its dates: expired, or not yet valid by that end’s clock.`,
     lineRules: [
       states(/remote error: tls: expired certificate/),
-      statesInLine(/curl: \(60\) SSL certificate verification failed\b/),
+      statesInLine(/curl: \(60\) SSL certificate verification failed\b|validity check failed/),
+      states(DATE_WITHOUT_TIMES, { blames: 'other' }),
     ],
     candidates: ['certificate-expired', 'certificate-not-yet-valid', 'clock-wrong', 'ca-expired'],
     decide: [
@@ -160,7 +161,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     meaning: t`The other end closed the connection in the middle of the TLS handshake, without an alert.`,
     lineRules: [
       statesInLine(
-        /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|curl: \(35\) (?!.{0,200}alert).{0,120}(?:SYSCALL|reset|unexpected eof|EOF)|unexpected eof while reading|SSL_ERROR_SYSCALL|ECONNRESET|Client network socket disconnected/i,
+        /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|curl: \(35\) (?!.{0,200}alert).{0,120}(?:SYSCALL|reset|unexpected eof|EOF)|unexpected.eof.while.reading|peer closed connection in SSL handshake|closed while performing TLS negotiation|Handshake read failed|TLS connection was non-properly terminated|SSL_ERROR_SYSCALL|ECONNRESET|Client network socket disconnected/i,
         {
           when: (line, _match, lines) => line.side !== 'acceptor' && !betweenPeers(line) && !isFromGateway(line, lines),
         },
@@ -194,10 +195,18 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
           'failed to write client preface',
           /curl: \((?:52|55|56|18)\)/,
           'Empty reply',
+          'No data received',
+          'Failed writing HTTP request',
+          'upstream prematurely closed connection',
+          'Layer7 invalid response',
+          /ConnectionResetError|RemoteDisconnected/,
+          'EOF occurred in violation of protocol',
+          'TSI_DATA_CORRUPTED',
           'server closed',
           'transport is closing',
           /code = (?:13|Internal) desc = (?:transport|stream|connection)/,
-          'write: connection reset by peer',
+          /(?:read|write): connection reset by peer/,
+          'tls: use of closed connection',
           /(?:terminated by|Received) RST_STREAM/,
           /UNAVAILABLE: Connection dropped|"(?:Socket closed|Endpoint read failed)"|: Socket closed/,
           'did not complete the HTTP/2 handshake',
@@ -206,7 +215,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
         { when: (line) => line.side !== 'acceptor' && !betweenPeers(line) && !/remote error: tls/.test(line.raw) },
       ),
       {
-        match: /(?:^|: )EOF$/,
+        match: /(?:^|: )(?:unexpected )?EOF$/,
         when: (line) => line.side !== 'acceptor' && !betweenPeers(line) && !/handshake failed/.test(line.raw),
       },
     ],
@@ -214,13 +223,15 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
       'http-to-tls-port',
       'client-without-certificate',
       'wrong-ca',
+      'certificate-expired',
+      'client-without-client-auth',
+      'tls-to-http-port',
       'client-dials-peer-port',
       'proxy-without-http2',
       'etcdctl-api-version',
     ],
     rareCauses: [
       ...CERTIFICATE_CAUSES,
-      'tls-to-http-port',
       'no-common-version',
       'proxy-in-environment',
       'silent-port',

@@ -54,7 +54,7 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
     id: 'certificate-unusable',
     example: 'x509: …',
     meaning: t`Go refuses a certificate or key for the reason in the line.`,
-    lineRules: [{ match: /^x509: \w/ }],
+    lineRules: [{ match: /^x509: (?!certificate specifies an incompatible key usage)\w/ }],
     isVague: true,
     candidates: ['certificate-not-pem', 'weak-signature', 'key-not-parsable', 'wrong-ca'],
     decide: [t`Run "openssl x509 -noout -text -in" with the certificate: it shows the details.`],

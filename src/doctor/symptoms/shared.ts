@@ -10,6 +10,21 @@ import { TRUST } from '../causes/trust.ts';
 export const ACCEPTOR_LOG = t`Check the log of the dialled member at the same second: the reason is next to "rejected connection".`;
 export const DIAL = t`Try it step by step with the client’s own files: etcd-wizard doctor asks for them.`;
 
+/** What a client that gives no reason may have met in the handshake, most common first. */
+export const HANDSHAKE_CAUSES: readonly string[] = [
+  'client-without-certificate',
+  'wrong-ca',
+  'server-san-missing',
+  'http-to-tls-port',
+  'certificate-expired',
+  'client-without-ca',
+  'intermediate-missing',
+  'client-without-client-auth',
+  'tls-to-http-port',
+  'client-dials-peer-port',
+  'certificate-not-yet-valid',
+];
+
 /** Once one of these is found, it explains any refused or closed connection. */
 export const CERTIFICATE_CAUSES: readonly string[] = [
   ...[NAME, TRUST, DATES, USAGE, FILE, PEM].flat().map(({ id }) => id),

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { parsePaste } from '../../../src/doctor/log/lines.ts';
 import {
   hasCertificate,
-  isCurlWithoutCa,
   lacksCa,
   lacksCertificate,
   namesOthersOnly,
@@ -17,13 +16,7 @@ const ANSWERED = 'member 1a is healthy: got healthy result from http://10.0.0.1:
 
 describe('the commands of a pasted text', () => {
   describe.each([
-    ['lack a CA', lacksCa, [['Error: x509: unknown']], [['E | embed: x509: unknown']]],
-    [
-      'have curl without a CA',
-      isCurlWithoutCa,
-      [['curl: (60) SSL']],
-      [['curl: (7) Failed'], ['curl --cacert a.pem https://pi1', 'curl: (60) SSL']],
-    ],
+    ['lack a CA', lacksCa, [['etcdctl --endpoints=https://pi1:2379 get a']], [['Error: x509: unknown']]],
     ['lack a certificate', lacksCertificate, [['curl https://pi1']], [['curl --cert a.pem https://pi1']]],
     ['have a certificate', hasCertificate, [[withFiles('a')], ['Failed to bring up Etcd Plane']], [[ELSEWHERE]]],
     [

@@ -53,7 +53,7 @@ it('a vague refusal has its candidates, and the step that decides', async () => 
 
       To find the cause, test the client’s config file (if remote: --ssh HOST):
         etcd-wizard doctor --client FILE
-      All 6 causes and their fixes: --verbose
+      All 7 causes and their fixes: --verbose
     "
   `);
 });

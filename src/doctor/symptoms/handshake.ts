@@ -1,0 +1,82 @@
+/** Errors of a client's TLS handshake that read the same for several faults. */
+
+import { t } from '../../base/language.ts';
+import { anyCaseOf } from '../any-of.ts';
+import { states, statesInLine } from '../causes/family.ts';
+import { isOfMember, UNKNOWN_AUTHORITY } from '../causes/trust.ts';
+import { ifText } from '../log/whole-text.ts';
+import { isRefusedGateway } from '../refused-usage.ts';
+import { CERTIFICATE_REQUIRED, mayWithholdCertificate } from '../rules/client-tls-settings.ts';
+import type { Symptom } from '../types.ts';
+import { ACCEPTOR_LOG, CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
+
+export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
+  {
+    id: 'unknown-authority',
+    example: 'x509: certificate signed by unknown authority',
+    meaning: t`The client cannot link the server’s certificate to a CA that it trusts.`,
+    lineRules: [
+      { match: UNKNOWN_AUTHORITY, when: (line) => !isOfMember(line) },
+      statesInLine(
+        anyCaseOf([
+          /unable.to.get.(?:local.issuer.cert|issuer.cert.locally)/,
+          /unable.to.verify.(?:the first certificate|leaf)/,
+          'PKIX path building failed',
+          'unable to find valid certification path',
+          'does not chain with any of the trust anchors',
+          'locally verify the issuer',
+          /doesn['’]t have a known issuer/,
+          'UnknownIssuer',
+          'issuer name does not match subject',
+          /x509: (?:|["“][^"”]{0,120}["”] )certificate is not trusted/,
+          /issuer (?:has been marked as not trusted|is not recognized|is unknown)/,
+          /SEC_ERROR_(?:UNKNOWN|UNTRUSTED)_ISSUER/,
+          /certificate is NOT trusted(?! by the host)/,
+          'server certificate verification failed. CAfile',
+          /UNTRUSTED_?ROOT/,
+          'RemoteCertificateChainErrors',
+          /bad_cert,\s?unknown_ca/,
+          /self.signed.cert(?:ificate)?.in.(?:cert|chain)/,
+          /verify error:num=(?:19|20|21):/,
+        ]),
+      ),
+    ],
+    candidates: ['wrong-ca', 'client-without-ca', 'intermediate-missing'],
+    rareCauses: ['ca-same-name-other-key', 'client-dials-peer-port'],
+    decide: [DIAL],
+  },
+  {
+    id: 'gateway-untrusted',
+    example: 'rejected connection from "127.0.0.1:…" … x509: certificate signed by unknown authority',
+    meaning: t`etcd’s JSON gateway presents the server certificate to etcd itself, which cannot link it to a trusted CA.`,
+    lineRules: [
+      { match: UNKNOWN_AUTHORITY, blames: 'printer', when: (line, _match, lines) => isRefusedGateway(line, lines) },
+    ],
+    candidates: ['wrong-ca', 'intermediate-missing', 'ca-file-empty'],
+    decide: [
+      t`Run "openssl verify -CAfile" with etcd’s --trusted-ca-file and its server certificate, and compare their issuers.`,
+    ],
+  },
+  {
+    id: 'certificate-required',
+    example: 'Received fatal alert: certificate_required',
+    meaning: t`The client sent no certificate. It has none, or withholds one that is not from a CA that etcd asks for.`,
+    lineRules: [states(CERTIFICATE_REQUIRED, { when: ifText(mayWithholdCertificate) })],
+    candidates: ['client-without-certificate', 'wrong-ca'],
+    rareCauses: CERTIFICATE_CAUSES,
+    decide: [DIAL],
+  },
+  {
+    id: 'handshake-failed',
+    example: 'Layer6 invalid response, info: "SSL handshake failure"',
+    meaning: t`The TLS handshake failed, and the client does not say why.`,
+    lineRules: [statesInLine(/\bSSL handshake failure/)],
+    candidates: [
+      'wrong-ca',
+      ...HANDSHAKE_CAUSES.filter((id) => id !== 'wrong-ca' && id !== 'http-to-tls-port'),
+      'no-common-version',
+    ],
+    rareCauses: CERTIFICATE_CAUSES,
+    decide: [DIAL, ACCEPTOR_LOG],
+  },
+];
