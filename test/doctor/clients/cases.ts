@@ -43,7 +43,7 @@ export async function startMember(
   await writeFile(join(cwd, 'server.key'), key);
   const ca = await certificates.findCa('root');
   const scheme = fault.isPlain ? 'http' : 'https';
-  const host = fault.isByAddress ? address : name;
+  const host = fault.isByAddress && !fault.advertisesName ? address : name;
   const tls = ['cert-file=server.crt', 'key-file=server.key', `trusted-ca-file=${ca}`, 'client-cert-auth'];
   const flags = [
     ...['name=etcd1', 'data-dir=data', 'heartbeat-interval=100', 'election-timeout=500'],

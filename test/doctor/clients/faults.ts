@@ -10,6 +10,8 @@ export interface Fault {
   server?: CertificateOptions;
   /** The SANs of the server's certificate. Default: both. Without any, the name is its Common Name. */
   sans?: ('name' | 'address')[];
+  /** etcd advertises its name as the client URL. Default: what the client dials. */
+  advertisesName?: true;
   /** etcd listens on http. */
   isPlain?: true;
   /** etcd's authentication is on, with a user "app". */
@@ -59,4 +61,11 @@ export const FAULTS: Fault[] = [
   { id: 'peer-port', cause: 'client-dials-peer-port', isByAddress: true, isPeerPort: true },
   { id: 'gateway-common-name', cause: 'auth-permission-denied', isByAddress: true, hasAuth: true },
   { id: 'healthy-auth', isByAddress: true, hasAuth: true, client: { subject: '/O=Example' } },
+  {
+    id: 'advertised-not-in-san',
+    cause: 'server-san-missing',
+    isByAddress: true,
+    sans: ['address'],
+    advertisesName: true,
+  },
 ];

@@ -105,8 +105,8 @@ export async function tryFault(trial: Trial): Promise<Result[]> {
 
 export const nameCase = ({ version, client, fault }: Result): string => `${version}/${client}/${fault.id}`;
 
-/** What falls short of the goals, one line each. */
-export function listMisses(result: Result): string[] {
+/** What falls short of the goals, one line each. @param withOutput also for the answers to the client's output */
+export function listMisses(result: Result, withOutput = true): string[] {
   const { control, cell } = result;
   const misses: string[] = [];
   const add = (what: string, { got }: { got: string }) => misses.push(`${what}: ${got.split('\n')[0]}`);
@@ -116,6 +116,7 @@ export function listMisses(result: Result): string[] {
   if (cell.checked.grade !== 'right') add(`configuration, ${cell.checked.grade}, ${expected}`, cell.checked);
   else if (cell.fix.grade === 'fails') add('fix fails', cell.fix);
   else if (!cell.fix.isShownInFull) add('text is too long or lacks a step', cell.fix);
+  if (!withOutput) return misses;
   for (const [what, text] of Object.entries({ output: cell.output, 'output and log': cell.withLog })) {
     if (text.grade === 'wrong' || text.grade === 'missed') add(`${what}, ${text.grade}, ${expected}`, text);
     else if (text.grade !== 'right' && !text.hasNextStep) add(`${what}, ${text.grade} without a deciding step`, text);

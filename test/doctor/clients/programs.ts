@@ -114,6 +114,7 @@ const patroni: Client = {
   },
   // Without a "bootstrap" section it reads the cluster's keys and waits, so it needs no PostgreSQL.
   verdict: { works: /waiting for leader to bootstrap/, fails: /waiting on etcd|ERROR|Traceback/ },
+  otherCauses: { 'advertised-not-in-san': 'advertised-client-url-wrong' },
 };
 
 const prometheus: Client = {
