@@ -50,9 +50,9 @@ export function startGuide(services: DoctorServices, context: GuideContext = {})
 
 /** @returns undefined if the report is the answer: the text settles the cause, or is not about a client */
 export function followPaste(services: DoctorServices, pasted: DoctorReport): GuideStep | undefined {
-  if (!pasted.needsClient) return undefined;
-  const { inspectable } = pasted;
-  const intro = t`This error has several possible causes, so let’s test your client.`;
+  const { isAboutClient, findings, inspectable } = pasted;
+  if (!isAboutClient || findings.some(({ certainty }) => certainty !== 'possible')) return undefined;
+  const intro = t`This text alone does not show the cause, so let’s test your client.`;
   if (inspectable === undefined || !('profile' in inspectable)) return startGuide(services, { pasted, intro });
   const { profile } = inspectable;
   return {
@@ -60,8 +60,8 @@ export function followPaste(services: DoctorServices, pasted: DoctorReport): Gui
     title: t`Checking ${profile} first`,
     async run({ interaction, emit, signal }) {
       const report = await services.diagnose({ profile }, interaction, emit, signal);
-      if (report.findings.length > 0) return { kind: 'exit', profile, report };
-      const intro = t`This error has several possible causes. ${profile} itself shows no fault, so let’s test your client.`;
+      if (report.findings.length > 0 && !report.isAboutClient) return { kind: 'exit', profile, report };
+      const intro = t`This text alone does not show the cause. ${profile} itself has no fault, so let’s test your client.`;
       return startGuide(services, { pasted, profile, intro });
     },
   };
@@ -87,9 +87,10 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
       next: () => testClient(services, context, { text: settings, ssh }),
     },
     program !== undefined &&
+      (settings === undefined || ssh === undefined) &&
       named.length === 0 && {
         label: program.name,
-        detail: t`named in the error`,
+        detail: ssh === undefined ? t`named in the error; say where it runs` : t`named in the error; give its settings`,
         next: () => (ssh === undefined ? askHost(services, context, program) : askFile(services, context, program)),
       },
     ...listed(found.clients.filter((each) => !isNamed(each))),
@@ -100,7 +101,7 @@ function askProgram(services: DoctorServices, context: GuideContext, found: Foun
     })),
     {
       label: t`Another program`,
-      detail: t`give its configuration file or command line`,
+      detail: t`give its config file, or its command line`,
       next: () => askFile(services, context),
     },
     { label: t`On another host`, detail: t`look for clients there, over SSH`, next: () => askHost(services, context) },

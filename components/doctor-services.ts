@@ -71,8 +71,8 @@ export interface DoctorReport {
   opens?: readonly { page: 'members' | 'restore'; member: string | undefined }[];
   /** What could be inspected for a definite diagnosis: a saved cluster, or endpoints that the user completes. */
   inspectable?: { profile: string } | EndpointsTarget;
-  /** A pasted text leaves the cause open, and only a test of the client can settle it. */
-  needsClient?: boolean;
+  /** The findings are about a client, whose test would confirm the cause. */
+  isAboutClient?: boolean;
   /** The client that a pasted text is about, and its usual configuration file. */
   program?: { id: string; name: string; path?: string | undefined } | undefined;
   /** A pasted text, if it has a client's settings. */

@@ -22,6 +22,15 @@ export function splitCommand(command: string, cells: number): string[] {
   return [...lines, row];
 }
 
+/** A line to put into a file or a command, too wide for the window. Only flags can continue with a backslash. */
+export function foldCode(text: string, cells: number): string[] {
+  if (width(text) <= cells) return [text];
+  if (/\S --\w/.test(text) && !/^\s*- /.test(text))
+    return splitCommand(text, cells).flatMap((each) => foldLongWord(each, cells));
+  const first = take(text, Math.max(2, cells));
+  return [first, ...foldCode(text.slice(first.length), cells)];
+}
+
 /** Splits at unquoted spaces. Returns the command whole if joining the words would change it. */
 function splitWords(command: string): string[] {
   const words = command.match(/(?:'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^\s'"\\])+/g) ?? [];

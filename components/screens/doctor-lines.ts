@@ -26,7 +26,7 @@ import {
 } from '../lines.ts';
 import type { Role } from '../theme.ts';
 import { type Cell, renderTable } from '../widgets/table.ts';
-import { splitCommand } from './doctor-commands.ts';
+import { foldCode, splitCommand } from './doctor-commands.ts';
 
 /** Width of the label column, such as "evidence" or "fix". */
 const LABEL = 10;
@@ -78,7 +78,11 @@ function renderBody(
       .split('\n')
       .flatMap((each) => splitCommand(each, commandCells - indent - 4))
       .map(copied);
-  if (passage.kind === 'code') return passage.text.split('\n').map((each) => line(' ', span(each, 'accent')));
+  if (passage.kind === 'code')
+    return passage.text
+      .split('\n')
+      .flatMap((each) => foldCode(each, commandCells - 2))
+      .map((each) => line(' ', span(each, 'accent')));
   if (passage.kind === 'link')
     return passage.url.length <= commandCells - indent - 2
       ? [copied(passage.url)]

@@ -40,9 +40,8 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const [all, setAll] = useState(false);
   const [commands, setCommands] = useState(false);
   const isOpen = report.findings.every(({ certainty }) => certainty === 'possible');
-  const test = { label: t`Test a client`, detail: t`if a program fails to connect` };
-  // Enter goes to the client unless it checks the cluster.
-  const isNext = report.findings.length === 0 && onInspect === undefined;
+  const test = { label: t`Test a client`, detail: t`finds out why a program cannot connect` };
+  const isNext = report.isAboutClient === true || (report.findings.length === 0 && onInspect === undefined);
   useBindings(
     commands
       ? { keys: ['escape', 'c', 'enter', 'q'], hint: t`back to the findings`, run: () => setCommands(false) }
@@ -61,17 +60,17 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
             help: t`bring the data of a snapshot back; shows the plan first`,
             run: onRestore,
           },
-          onInspect && {
-            keys: ['enter', 'd'],
-            hint: t`check ${report.inspectable && 'profile' in report.inspectable ? report.inspectable.profile : t`it`}`,
-            help: t`dials the members, reads files and logs there: this decides between possible causes`,
-            run: onInspect,
-          },
           onTestClient && {
             keys: isNext ? ['enter', 't'] : ['t'],
             hint: toHint(test.label),
-            help: test.detail,
+            help: t`connects to etcd with a client’s own settings, from its host`,
             run: onTestClient,
+          },
+          onInspect && {
+            keys: isNext ? ['d'] : ['enter', 'd'],
+            hint: t`check ${report.inspectable && 'profile' in report.inspectable ? report.inspectable.profile : t`it`}`,
+            help: t`dials the members, reads files and logs there: this decides between possible causes`,
+            run: onInspect,
           },
           report.details !== report.summary && {
             keys: ['e'],
@@ -100,7 +99,10 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   const matrices = all && before === undefined ? renderMatrices(report.matrices, columns) : [];
   const [cause, ...rest] = all ? report.details : report.summary;
   const fix: Rows = onFix && line('   ', accent('f'), t`  fixes it from here; shows the plan first`);
-  const steps = [...(actions ?? []), ...(onTestClient && isOpen ? [{ key: isNext ? 'enter' : 't', ...test }] : [])]
+  const steps = [
+    ...(actions ?? []),
+    ...(onTestClient && (isOpen || isNext) ? [{ key: isNext ? 'enter' : 't', ...test }] : []),
+  ]
     .filter(({ key }) => key !== 'r' || actions?.length === 1)
     .map(({ key, label, detail }) =>
       paragraph(`${label}: ${detail}`, columns - 2, { indent: 3, mark: key === 'enter' ? '⏎' : key, role: 'accent' }),

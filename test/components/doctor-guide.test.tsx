@@ -10,7 +10,12 @@ const says = (text: string, more: Partial<DoctorReport> = {}) =>
   fakeReport({ summary: [{ kind: 'text', text }], commands: [], matrices: [], ...more });
 const HEALTHY = says('No fault found.', { findings: [] });
 const PATRONI = { id: 'patroni', name: 'Patroni', path: '/etc/patroni.yml' };
-const PASTED = says('Several causes.', { needsClient: true, program: PATRONI, inspectable: { profile: 'homelab' } });
+const PASTED = says('Several causes.', {
+  findings: [],
+  isAboutClient: true,
+  program: PATRONI,
+  inspectable: { profile: 'homelab' },
+});
 const SOURCE = { file: '/etc/patroni/config.yml', ssh: { name: 'db1', address: '192.0.2.4', ssh: {} } };
 
 function paste(services: Partial<DoctorServices>) {

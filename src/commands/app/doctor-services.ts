@@ -12,6 +12,8 @@ import type { AppCluster } from '../try/start.ts';
 
 /** For one inspection from the app. */
 const TIMEOUT_SECONDS = 60;
+/** Characters of a paste that are searched for the address of a saved cluster. */
+const MAX_SEARCHED = 100_000;
 
 /** Actions that fix the report's findings outside the cluster's own files. */
 export async function getRemediation({ inspection }: DoctorReport): Promise<Remediation | undefined> {
@@ -121,18 +123,26 @@ async function explainPaste(io: CommandIo, text: string, known: EndpointsTarget)
   const next = steps.suggestNextSteps({ evidence, diagnosis }, saved);
   const { nameCluster } = await import('../doctor/report.ts');
   const report = await buildReport(io, t`Pasted text`, { evidence, diagnosis: nameCluster(diagnosis, next) }, next);
-  const [profile] = findSavedClusters(evidence, saved);
+  // Clients write addresses in many forms that the log parser does not know.
+  const words = new Set(
+    text
+      .slice(0, MAX_SEARCHED)
+      .toLowerCase()
+      .split(/[^\w.-]+/),
+  );
+  const [profile = saved.find(({ addresses }) => addresses.some((each) => words.has(each.toLowerCase())))?.name] =
+    findSavedClusters(evidence, saved);
   const endpoints = suggestEndpoints(evidence);
   const inspectable = profile !== undefined ? { profile } : endpoints.endpoints === '' ? known : endpoints;
   const { program } = evidence;
   const paths = reader.CLIENTS.find((each) => each.program.id === program?.id)?.paths;
   const hasSettings = reader.readClientConfigs(text, { knownOnly: true }).length > 0;
   const { NOT_SHOWN } = await import('../../doctor/told/all-clear.ts');
-  const isOpen = hasSettings || program !== undefined || findings.some(({ id }) => id !== NOT_SHOWN);
+  const isKnown = hasSettings || program !== undefined || findings.some(({ id }) => id !== NOT_SHOWN);
   return {
     ...report,
-    ...(findings.length + unknown.lines.length > 0 && { inspectable }),
-    needsClient: isOpen && next.includes(steps.CHECK_CLIENT) && findings.every((each) => each.certainty === 'possible'),
+    ...((hasSettings || findings.length + unknown.lines.length > 0) && { inspectable }),
+    isAboutClient: isKnown && next.includes(steps.CHECK_CLIENT),
     program: program && { ...program, path: paths?.find((path) => !path.includes('*')) },
     settings: hasSettings ? text : undefined,
   };
@@ -150,7 +160,16 @@ async function buildFixableReport(
   const { listPages } = await import('../../doctor/fix/by-setting.ts');
   const { pickSure } = await import('./doctor-report.ts');
   const opens = cluster.isSaved ? listPages(pickSure(looked.diagnosis.findings)) : [];
-  return { ...report, fix: await chooseAppFix(shown, cluster), opens, inspection: looked };
+  const isAboutClient = cluster.isSaved && (await hasOnlyRejections(looked));
+  return { ...report, fix: await chooseAppFix(shown, cluster), opens, inspection: looked, isAboutClient };
+}
+
+/** The members work, and all findings come from the clients that they rejected. */
+async function hasOnlyRejections({ evidence, diagnosis }: Inspection): Promise<boolean> {
+  const lines = evidence.lines.filter(({ side, port }) => side !== 'acceptor' || port === 'peer');
+  if (diagnosis.findings.length === 0 || lines.length === evidence.lines.length) return false;
+  const { diagnoseEvidence } = await import('../doctor/diagnosis.ts');
+  return diagnoseEvidence({ ...evidence, lines }).diagnosis.findings.length === 0;
 }
 
 /** The run that fixes the findings automatically, if there is one. */

@@ -120,7 +120,8 @@ async function findLogs(
         return [];
       }
       const look = await gatherHost(transport, members.find((each) => each.name === name) ?? { name }, { signal });
-      if (look.member.process === undefined) gaps.push({ host: name, what: t`etcd is not running` });
+      if (look.member.facts === undefined) gaps.push(...look.gaps);
+      else if (look.member.process === undefined) gaps.push({ host: name, what: t`etcd is not running` });
       return { ...look, transport };
     }),
   );
@@ -215,6 +216,8 @@ export async function runWatch(io: CommandIo, target: WatchTarget, options: Insp
       io.err(t`Run your client now. Watching ${formatList(members)} for ${options.timeout} s; Ctrl-C stops.`),
     onNote: (note) => io.err(note),
   });
+  // The terminal has echoed "^C".
+  if (options.signal.aborted && io.stderr.isTTY) io.err('');
   const { diagnosis, next, members, seconds, rejections, login } = result;
   if (io.flags.json) {
     const rejected = rejections.map(({ reason, ...rest }) => ({ id: reason.id, ...rest }));
@@ -223,10 +226,10 @@ export async function runWatch(io: CommandIo, target: WatchTarget, options: Insp
     const step = [
       text(
         login !== undefined
-          ? t`Next, find its configuration file and test it:`
+          ? t`Next, find its config file and test it:`
           : result.hasOwn && rejections.length === 0
             ? t`Next, check the cluster:`
-            : t`Next, test its configuration file (add --ssh USER@HOST if it is on another host):`,
+            : t`Next, test its config file (add --ssh HOST if it is remote):`,
       ),
       ...next.map((each) => command(nameProgram(each, io.environment))),
     ];
