@@ -1,5 +1,6 @@
 /** The doctor's guide to a failing client, one question at a time. The screens and the plain menus both show these steps. */
 import { t } from '../src/base/language.ts';
+import { head } from '../src/doctor/report-sections.ts';
 import type { ClientSource, DoctorJob, DoctorReport, DoctorServices, FoundClients } from './doctor-services.ts';
 
 export interface GuideChoice {
@@ -158,54 +159,78 @@ function askFile(services: DoctorServices, context: GuideContext, program?: Prog
   };
 }
 
-/** A path may have spaces, but no flags, URLs or settings. */
-const isPath = (text: string): boolean => !/\n|=|:\/\/|: |\s-/.test(text);
+/** Only a path that starts like one may have spaces. None has flags, URLs or settings. */
+const isPath = (text: string): boolean => /^(?:\S+$|[/~.]|[A-Z]:\\)/.test(text) && !/\n|=|:\/\/|: |\s-/.test(text);
 
-function testClient(services: DoctorServices, context: GuideContext, source: ClientSource): GuideStep {
-  const test: GuideStep = {
+/** Files were installed for this fault, and the user has yet to change the client's settings. */
+interface Pending {
+  fault: string;
+  report: DoctorReport;
+}
+
+function testClient(
+  services: DoctorServices,
+  context: GuideContext,
+  source: ClientSource,
+  pending?: Pending,
+): GuideStep {
+  const checkAgain = (left?: Pending): GuideAction => ({
+    key: 'r',
+    label: t`Check again`,
+    detail: t`after you have made the change`,
+    replaces: true,
+    next: () => {
+      const same = testClient(services, context, source, left);
+      return source.text === undefined ? same : askAgain(services, context, source, same);
+    },
+  });
+  const showPending = (left: Pending, report = left.report): GuideStep => ({
+    kind: 'report',
+    report,
+    actions: [checkAgain(left)],
+  });
+  return {
     kind: 'work',
     title: t`Testing the client`,
     async run(job) {
       const { report, profile, install } = await services.testClient({ ...source, profile: context.profile }, job);
+      const fault = report.findings[0]?.title;
+      // The report's own fix would name other files than the installed ones.
+      if (pending !== undefined && fault === pending.fault) {
+        const summary = [head('bad', t`Not fixed yet: ${fault}`), ...pending.report.summary.slice(1)];
+        return showPending(pending, { ...pending.report, summary, details: summary });
+      }
+      const fix = async (later: DoctorJob): Promise<GuideStep> => {
+        const left = await install?.(later);
+        return left === undefined ? result : showPending({ fault: fault ?? '', report: left });
+      };
       const actions: (GuideAction | false)[] = [
         install !== undefined && {
           key: 'f',
           label: t`Install the right files`,
           detail: t`shows the plan first`,
           replaces: true,
-          next: () => ({ kind: 'work', title: t`Installing the files`, changes: true, run: (job) => fix(job) }),
+          next: () => ({ kind: 'work', title: t`Installing the files`, changes: true, run: fix }),
         },
-        report.findings.length === 0 && {
+        fault === undefined && {
           key: 'enter',
           label: t`It still fails`,
           detail: t`run it now, and I’ll watch etcd’s logs`,
           next: () => ({
             kind: 'work',
-            title: t`Looking for clients`,
+            title: t`Watching etcd’s logs`,
             run: async () => chooseWatch(services, { ...context, profile }, await services.listClusters()),
           }),
         },
-        again,
+        checkAgain(),
       ];
       const result: GuideStep = { kind: 'report', report, actions: actions.filter((each) => each !== false) };
-      async function fix(job: DoctorJob): Promise<GuideStep> {
-        const installed = await install?.(job);
-        return installed === undefined ? result : { kind: 'report', report: installed, actions: [again] };
-      }
       return result;
     },
   };
-  // Pasted settings do not follow the user's change, so they are asked for again.
-  const again: GuideAction = {
-    key: 'r',
-    label: t`Check again`,
-    detail: t`after you have made the change`,
-    replaces: true,
-    next: () => (source.text === undefined ? test : askAgain(services, context, source, test)),
-  };
-  return test;
 }
 
+/** Pasted settings do not follow the user's change. */
 const askAgain = (
   services: DoctorServices,
   context: GuideContext,

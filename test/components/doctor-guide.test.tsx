@@ -32,16 +32,16 @@ function paste(services: Partial<DoctorServices>) {
 }
 
 test('an undecided error leads from a healthy cluster to its client, the right files, and a new check', async () => {
-  let isInstalled = false;
+  let isFixed = false;
   const screen = paste({
     findClients: async () => ({ clients: [{ ...PATRONI, detail: SOURCE.file, source: SOURCE }], gaps: [] }),
     testClient: async () =>
-      isInstalled
+      isFixed
         ? { report: says('The settings work.', { findings: [] }) }
         : {
             report: says('Wrong CA.'),
             install: async (job) => {
-              isInstalled = await job.confirm(['db1:', '  /etc/patroni/ca.pem'], 'Copy these files?');
+              const isInstalled = await job.confirm(['db1:', '  /etc/patroni/ca.pem'], 'Copy these files?');
               return isInstalled ? says('Now change line 6.') : undefined;
             },
           },
@@ -55,6 +55,9 @@ test('an undecided error leads from a healthy cluster to its client, the right f
     await screen.press(answer);
   }
   await screen.shows('Now change line 6.');
+  await screen.press('r');
+  await screen.shows('Not fixed yet');
+  isFixed = true;
   await screen.press('r');
   await screen.shows('It still fails');
   await screen.press(KEY.escape);

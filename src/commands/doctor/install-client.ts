@@ -43,16 +43,15 @@ type FixableTest = ClientTest & { cluster: NonNullable<ClientTest['cluster']> };
 
 /** @returns the connection whose first fault is in the client's own files, if a saved cluster has the right ones */
 export function findFixable({ diagnosis: { findings, client }, tests }: ClientInspection): FixableTest | undefined {
-  const failed = client?.checks.find(({ state }) => state === 'failed')?.id ?? '';
+  const isOfFiles = client?.checks.some(({ id, state }) => state === 'failed' && FILE_CHECKS.includes(id));
   const test = tests.find((each) => listFailures(each).some(({ id }) => id === findings[0]?.id));
-  if (test?.cluster === undefined || !FILE_CHECKS.includes(failed) || !findings[0]?.hosts.includes(''))
-    return undefined;
+  if (test?.cluster === undefined || !isOfFiles || !findings[0]?.hosts.includes('')) return undefined;
   const { config, host, service, cluster, probes } = test;
-  const isOfCluster = probes.some(({ port }) => port.plain !== 'http');
+  const speaksTls = probes.some(({ port }) => port.plain !== 'http');
   // The paths inside a container are unknown, and nothing is installed as root on this computer.
   const isOutOfReach =
     [config.ca, config.certificate].some((file) => file?.isInContainer) || (host === undefined && service?.user);
-  return isOfCluster && !isOutOfReach ? { ...test, cluster } : undefined;
+  return speaksTls && !isOutOfReach ? { ...test, cluster } : undefined;
 }
 
 /** A client keeps a certificate that works: the cluster's own may have more rights. */

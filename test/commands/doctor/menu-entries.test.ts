@@ -23,6 +23,8 @@ async function open(reports: DoctorReport[], { typed = [] as string[], outcome =
     prompter: {
       cells: 80,
       print: () => {},
+      printText: () => {},
+      takePasted: () => [],
       text: async (prompt: string) => (shown.push(prompt) && typed.shift()) || '',
     },
     services: {
@@ -30,6 +32,9 @@ async function open(reports: DoctorReport[], { typed = [] as string[], outcome =
       operate: async (name: string, operation: object) => note({ outcome }, 'operate', name, operation),
       doctor: {
         readEndpoints: () => ENDPOINTS,
+        listClusters: async () => ['lab'],
+        findClients: async () => ({ clients: [], gaps: [] }),
+        testClient: async (source: object) => note({ report: reports.shift() }, 'test', source),
         explain: async (text: string) => note(reports.shift(), 'explain', text),
         diagnose: async (target: object, ...more: unknown[]) =>
           note(reports.shift(), 'diagnose', target, ...more.slice(3).filter(Boolean)),
@@ -80,6 +85,14 @@ it.each([
   await choose('lab', label);
   expect(calls).toEqual([DIAGNOSE, ...expected]);
   expect(shown.filter((line) => line !== '')).toEqual(outcome === 'healthy' ? [' ✓ gone: pi1: It has expired'] : []);
+});
+
+it('tests a client by its file, checks it again, and offers the watch once its settings work', async () => {
+  const { choose, calls } = await open([FAULTY, FAULTY, EMPTY], { typed: ['/etc/app.yml', 'etcdctl member list'] });
+  expect(await choose('Test a client', 'Another program', 'Check again')).toEqual([]);
+  expect(await choose('Test a client', 'Another program')).toEqual(['It still fails', 'Check again', 'All evidence']);
+  const file = ['test', { file: '/etc/app.yml', profile: 'lab' }];
+  expect(calls).toEqual([file, file, ['test', { text: 'etcdctl member list', profile: 'lab' }]]);
 });
 
 it('asks for each field of endpoints; Enter keeps what is known', async () => {
