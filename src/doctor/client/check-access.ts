@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { describeDates, findServerDateFault, isVerified, provideName } from './check-server.ts';
+import { acceptsCommonName, describeDates, findServerDateFault, isVerified, provideName } from './check-server.ts';
 import type { ClientFileEvidence, ClientTest, Probe } from './evidence.ts';
 import {
   type Check,
@@ -212,7 +212,7 @@ export const checkLimits: Check = (test, probe) => {
     };
   const [leaf] = isVerified(test, probe) ? port.chain : [];
   const address = endpoint.name ?? '';
-  const isListed = [...(leaf?.dnsNames ?? []), leaf?.dnsNames.length === 0 && leaf.commonName].includes(address);
+  const isListed = leaf !== undefined && (leaf.dnsNames.includes(address) || acceptsCommonName(test, leaf, address));
   if (limits.ignoresIpSans && leaf !== undefined && isIP(address) !== 0 && !isListed)
     return {
       id: 'server-san-missing',

@@ -88,8 +88,8 @@ function findClientPort({ cluster }: ClientTest, { peers, endpoint: { url } }: P
 
 export const checkClientPort: Check = (test, probe): Failure | undefined => {
   const { endpoint, peers, answer } = probe;
-  // A peer port also serves /version, which is all that some clients ask for. A proxy passes on any request.
-  const isProxy = test.config.api === 'http' && test.config.path === undefined;
+  // A peer port also serves /version, which may be all that a command asks for. A proxy passes on any request.
+  const isProxy = test.config.api === 'http' && test.config.program.reload !== 'rerun';
   if (answer?.kind === 'ok' && !(isProxy && peers)) return undefined;
   const known = findClientPort(test, probe);
   // A peer port with a CA of its own refuses clients, and so shows nothing but its number.

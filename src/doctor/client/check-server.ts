@@ -183,7 +183,11 @@ export function findServerDateFault(test: ClientTest, probe: Probe): Failure | u
   const [leaf] = probe.port.chain;
   if (leaf === undefined || !isVerified(test, probe)) return undefined;
   const { skewMs = 0 } = probe;
-  const renew = fixServer(test, t`Renew this member’s server certificate.`);
+  const words =
+    now < leaf.notBefore
+      ? t`Correct this clock if it is behind. Otherwise reissue the certificate.`
+      : t`Renew this member’s server certificate.`;
+  const renew = fixServer(test, words);
   const own = describeDates(leaf, now, t`etcd’s certificate`, renew);
   if (own !== undefined && Math.abs(skewMs) > CLOCK_TOLERANCE_MS && getValidity(leaf, now + skewMs) === 'valid')
     return {
@@ -206,8 +210,10 @@ export function findServerDateFault(test: ClientTest, probe: Probe): Failure | u
 }
 
 /** A name of the certificate that the client can use in place of its own. */
-export function provideName(test: ClientTest, { endpoint, alias, port }: Probe): Remedy | undefined {
+export function provideName(test: ClientTest, { endpoint, alias, port, advertised }: Probe): Remedy | undefined {
   const { config } = test;
+  // The client would come back to this name by itself.
+  if (advertised?.includes(endpoint.url)) return undefined;
   const [dnsName] = port.chain[0]?.dnsNames.filter((name) => !name.includes('*')) ?? [];
   const words = t`Use a name that the certificate has.`;
   // One setting names all members, so it fits only if there is one.
@@ -218,6 +224,12 @@ export function provideName(test: ClientTest, { endpoint, alias, port }: Probe):
   return isSettable && isShared ? { words, change: { serverName: dnsName } } : undefined;
 }
 
+export function acceptsCommonName({ config }: ClientTest, leaf: CertificateInfo, name: string): boolean {
+  const accepts = config.program.limits.acceptsCommonName;
+  const isCompared = accepts === 'always' || (accepts === true && leaf.dnsNames.length === 0);
+  return isCompared && isCommonNameMatch(leaf.commonName ?? '', name);
+}
+
 export const checkName: Check = (test, probe) => {
   const { program, serverName } = test.config;
   const { name } = probe.endpoint;
@@ -226,7 +238,7 @@ export const checkName: Check = (test, probe) => {
   if (leaf === undefined) return 'skipped';
   if (isValidForHost(leaf, name)) return undefined;
   const isCommonName = leaf.dnsNames.length === 0 && isCommonNameMatch(leaf.commonName ?? '', name);
-  if (program.limits.acceptsCommonName && isCommonName) return undefined;
+  if (acceptsCommonName(test, leaf, name)) return undefined;
   const names = [...leaf.dnsNames, ...leaf.ipAddresses];
   // OpenSSL's host check compares text, so an address can stand in a DNS name.
   if (program.limits.ignoresIpSans && names.includes(name)) return undefined;
@@ -240,6 +252,8 @@ export const checkName: Check = (test, probe) => {
     ? {
         ...failure,
         id: 'certificate-without-san',
+        // Programs built with Go before 1.15 accept it, and settings do not show the version.
+        certainty: 'likely',
         title: t`etcd’s certificate has ${name} only as its Common Name`,
         fact: t`${program.name} accepts only subject alternative names (SANs).`,
       }

@@ -9,7 +9,7 @@ import { checkKey, checkReadable, checkRoles } from './check-files.ts';
 import { checkClientPort, checkProtocol, checkTcp } from './check-port.ts';
 import { checkChain, checkName } from './check-server.ts';
 import { type ClientTest, FILE_ROLES, type Probe } from './evidence.ts';
-import { type Check, capitalize, type Failure, formatAddress, ROLE_NAMES } from './failure.ts';
+import { type Check, capitalize, type Failure, fixServer, formatAddress, ROLE_NAMES } from './failure.ts';
 import type { ClientChange } from './types.ts';
 
 const CHECKS: readonly { id: string; title: string; run: Check }[] = [
@@ -47,9 +47,21 @@ function runChecks(test: ClientTest, probe: Probe): Outcome {
     const result = run(named, probe);
     if (result === undefined) passed.push(id);
     else if (result === 'irrelevant') irrelevant.push(id);
-    else if (result !== 'skipped') return { test: named, probe, passed, irrelevant, failure: { ...result, check: id } };
+    else if (result !== 'skipped') {
+      const failure = probe.isDiscovered ? blameAdvertisedUrl(named, probe, result) : result;
+      return { test: named, probe, passed, irrelevant, failure: { ...failure, check: id } };
+    }
   }
   return { test, probe, passed, irrelevant };
+}
+
+/** No setting of the client has this URL, so no edit can fix it. */
+function blameAdvertisedUrl(test: ClientTest, { endpoint }: Probe, { setting, ...failure }: Failure): Failure {
+  if (setting !== endpoint.setting && setting !== test.config.scheme) return { ...failure, setting };
+  const { name } = test.config.program;
+  const fix = failure.isOnServer ? failure.fix : fixServer(test, t`Correct this member’s --advertise-client-urls.`);
+  const fact = `${failure.fact} ${t`${name} has this URL from the member list.`}`;
+  return { ...failure, fact, isOnServer: true, fix };
 }
 
 export const listFailures = (test: ClientTest): { probe: Probe; id: string }[] =>

@@ -49,6 +49,10 @@ export interface Probe {
   skewMs?: number;
   /** Set if this is a peer port: the members that it lists. */
   peers?: { peerUrls: string[]; clientUrls: string[] }[];
+  /** The client URLs that the members advertise, if the client switches to them. */
+  advertised?: string[];
+  /** The client has this endpoint from the member list, not from its settings. */
+  isDiscovered?: true;
   /** A name or address from the server's certificate that leads to the same server. Tried only after a failure. */
   alias?: string;
 }

@@ -6,8 +6,8 @@ export type ClientApi = 'grpc' | 'gateway' | 'http';
 
 /** What a program's TLS library can and cannot do. The defaults are those of Go. */
 export interface ClientLimits {
-  /** Accepts a server certificate that has the name only as its Common Name. */
-  acceptsCommonName?: true;
+  /** Accepts a server certificate that has the name only as its Common Name: if it has no DNS SANs, or always. */
+  acceptsCommonName?: true | 'always';
   /** Compares the name with DNS SANs only, so an IP address never matches an IP SAN. */
   ignoresIpSans?: true;
   /** Trusts a chain only if it ends in a root; Go also accepts an intermediate CA as the anchor. */
@@ -92,6 +92,8 @@ export interface ClientConfig {
   serverName?: ClientSetting;
   /** False if the program is set up not to verify the server's certificate. */
   verifies: boolean;
+  /** It uses its endpoints only to list the members, and then connects to their advertised client URLs. */
+  followsMembers?: true;
   /** It has a passphrase for an encrypted key. The passphrase itself is never read. */
   hasPassphrase?: true;
   /** It logs in as a user of etcd. The password is never read. */

@@ -1,7 +1,7 @@
 /** `doctor --client` against a real etcd, on this computer and through a real sshd. test/doctor/clients has the real clients. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openRemoteHost } from '../../../src/doctor/gather/client-check/remote-host.ts';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
 import { waitForQuorum } from '../../../src/health/wait.ts';
@@ -44,8 +44,8 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
     const flags = Object.entries({ endpoints: cluster.member('m1').clientUrl, ...files, ...changes });
     return `etcdctl ${flags.flatMap(([name, value]) => (value ? `--${name}=${value}` : [])).join(' ')} get a\n`;
   };
-  const patroni = (): string =>
-    `scope: shop\netcd3:\n  hosts: 127.0.0.1:${cluster.member('m1').clientPort}\n  protocol: https\n  cacert: ${own('ca.pem')}\n  cert: ${own('client.pem')}\n  key: ${own('client-key.pem')}\n`;
+  const patroni = (target = cluster): string =>
+    `scope: shop\netcd3:\n  hosts: 127.0.0.1:${target.member('m1').clientPort}\n  protocol: https\n  cacert: ${own('ca.pem')}\n  cert: ${own('client.pem')}\n  key: ${own('client-key.pem')}\n`;
 
   async function check(text: string, flags: string[] = [], env: Record<string, string> = {}) {
     const file = join(world.folder, 'client.conf');
@@ -99,6 +99,21 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       const { findings } = await run(etcdctl({ endpoints, cacert: other('ca.pem') }));
       expect(findings.map(({ id }) => id)).toEqual(['wrong-ca', 'member-down']);
     });
+  });
+
+  it('also tests the advertised URLs, to which Patroni switches', async () => {
+    const moved = await TestCluster.create(
+      binaries?.etcd ?? '',
+      1,
+      ['--advertise-client-urls=https://127.0.0.1:1'],
+      cluster.authority,
+    );
+    onTestFinished(() => moved.remove());
+    moved.start('m1');
+    await waitForQuorum(moved, { signal: AbortSignal.timeout(30_000), timeoutMs: 30_000, emit: () => undefined });
+    const text = patroni(moved);
+    expect((await check(text)).findings).toMatchObject([{ id: 'member-down', hosts: ['127.0.0.1:1'] }]);
+    expect((await check(`${text}  use_proxies: true\n`)).findings).toEqual([]);
   });
 
   it('reads a command line from standard input, and shows no password', async () => {

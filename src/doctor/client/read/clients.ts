@@ -2,8 +2,9 @@
 import { t } from '../../../base/language.ts';
 import { commandLines, variables } from './commands.ts';
 import { guessed } from './guess.ts';
+import { PROXIES } from './proxies.ts';
 import { type Client, GO, OPENSSL, spell, toVariable } from './row.ts';
-import { corefile, haproxyConfig, nginxConfig } from './servers.ts';
+import { corefile } from './servers.ts';
 import type { Format, Rules } from './source.ts';
 import { TOOLS } from './tools.ts';
 import { getChild, getText, type YamlNode, yamlMaps } from './yaml.ts';
@@ -24,6 +25,7 @@ const patroniSettings = (section: string): Rules['settings'] =>
       ca: ['cacert', 'ca_cert'],
       certificate: ['cert'],
       key: ['key'],
+      pinned: ['use_proxies', 'proxy'],
       login: ['username'],
     },
     (name) => [`${section}.${name}`, toVariable(`patroni.${section}.${name}`)],
@@ -272,71 +274,7 @@ export const CLIENTS: readonly Client[] = [
     defaultEndpoint: 'http://localhost:2379',
     settings: { urls: ['endpoint'], ca: ['CACERT'], certificate: ['CERT'], key: ['KEY'], login: ['credentials'] },
   },
-  {
-    program: {
-      id: 'nginx',
-      name: 'nginx',
-      limits: { ...OPENSSL, ignoresIpSans: true, needsCa: true },
-      service: 'nginx',
-      reload: 'restart',
-    },
-    paths: [
-      '/etc/nginx/nginx.conf',
-      '/etc/nginx/conf.d/*.conf',
-      '/etc/nginx/sites-enabled/*',
-      '/etc/nginx/http.d/*.conf',
-      '/etc/nginx/stream.d/*.conf',
-    ],
-    formats: [nginxConfig],
-    api: 'http',
-    isGeneral: true,
-    base: 'config',
-    verifies: false,
-    settings: {
-      hosts: ['server'],
-      scheme: ['scheme'],
-      ...spell(
-        {
-          ca: ['trusted_certificate'],
-          certificate: ['certificate'],
-          key: ['certificate_key'],
-          serverName: ['name'],
-          verify: ['verify'],
-          passphrase: ['password_file'],
-        },
-        (name) => [`proxy_ssl_${name}`],
-      ),
-    },
-  },
-  {
-    program: {
-      id: 'haproxy',
-      name: 'HAProxy',
-      limits: {
-        ...OPENSSL,
-        ignoresIpSans: true,
-        needsCa: true,
-        readsKeyFromCertificate: true,
-        readsKeyBesideCertificate: true,
-      },
-      service: 'haproxy',
-      reload: 'restart',
-    },
-    paths: ['/etc/haproxy/haproxy.cfg', '/etc/haproxy/conf.d/*.cfg'],
-    formats: [haproxyConfig],
-    api: 'http',
-    isGeneral: true,
-    expectedName: false,
-    settings: {
-      hosts: ['server'],
-      scheme: ['scheme'],
-      ca: ['ca-file'],
-      caData: ['@system-ca'],
-      certificate: ['crt'],
-      serverName: ['verifyhost', 'sni', 'check-sni'],
-      verify: ['verify'],
-    },
-  },
+  ...PROXIES,
   ...TOOLS,
 ];
 

@@ -213,6 +213,7 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
     ...files,
     ...(nameField && { serverName: toSetting(source, nameField, nameField.values[0]) }),
     verifies,
+    ...(settings.pinned && isFalse(findText(section, settings.pinned) ?? 'false') && { followsMembers: true }),
     ...(findField(section, settings.passphrase) && { hasPassphrase: true }),
     ...((findField(section, settings.login) || addresses.some(({ login }) => login !== '')) && { hasLogin: true }),
     ignored: listIgnored(connection),

@@ -59,6 +59,8 @@ type Role =
   | 'verify'
   /** False turns TLS on. */
   | 'plain'
+  /** Turns off a program's switch to the members' advertised URLs. */
+  | 'pinned'
   | 'login'
   | 'passphrase'
   /** Stands in for a file, but is not a path to one. */

@@ -1,14 +1,16 @@
 /** Measures a client's connection to etcd with exactly its settings, on its own host. Changes nothing. */
 import nativePath, { posix } from 'node:path';
 import { unique } from '../../../base/unique.ts';
+import { parseAddress } from '../../../health/connect.ts';
 import { listFailures } from '../../client/diagnose-client.ts';
-import { type ClientFileRole, type ClientTest, FILE_ROLES } from '../../client/evidence.ts';
-import type { ClientConfig, ClientFile } from '../../client/types.ts';
+import { type ClientFileRole, type ClientTest, FILE_ROLES, type Probe } from '../../client/evidence.ts';
+import type { ClientConfig, ClientEndpoint, ClientFile } from '../../client/types.ts';
 import type { ClientHost } from './host.ts';
 import { findAlias, probeEndpoint } from './probe.ts';
 
 /** A folder with more certificates is a trust store, not a client's own. */
 const MAX_NEARBY = 40;
+const MAX_DISCOVERED = 16;
 const PKI_FILE = /\.(?:pem|crt|cer|cert|key)$/;
 
 export interface ClientTestRequest extends Pick<ClientTest, 'config' | 'file' | 'cluster'> {
@@ -43,8 +45,9 @@ export async function testClient({ host, config, file, cluster, signal }: Client
     const found = read.filter((each) => places.includes(each.path));
     files[role] = (role === 'key' && found.find(({ key }) => key)) || (found.find(({ exists }) => exists) ?? found[0]);
   }
-  const { endpoints } = config;
-  const probes = await Promise.all(endpoints.map((each) => probeEndpoint(host, { config, files }, each, signal)));
+  const probes = await probeAll(config.endpoints, (endpoint) =>
+    probeEndpoint(host, { config, files }, endpoint, signal),
+  );
   const sudo = host.getSudo((files.key ?? files.ca)?.owner);
   const test: ClientTest = {
     ...{ config, host: host.name, file, folder, now: host.now(), sudo },
@@ -78,4 +81,23 @@ function listSettings(config: ClientConfig, role: ClientFileRole): ClientFile[] 
     ...(program.limits.readsKeyFromCertificate ? [certificate] : []),
     ...(program.limits.readsKeyBesideCertificate ? [{ ...certificate, path: `${certificate.path}.key` }] : []),
   ];
+}
+
+/** Probes the client's own endpoints, then those that it would take from the member list. */
+async function probeAll(
+  endpoints: ClientEndpoint[],
+  probe: (endpoint: ClientEndpoint) => Promise<Probe>,
+): Promise<Probe[]> {
+  const own = await Promise.all(endpoints.map(probe));
+  const listing = own.find(({ advertised }) => advertised !== undefined);
+  if (listing === undefined) return own;
+  const { setting, name } = listing.endpoint;
+  const urls = unique(listing.advertised ?? []).filter(
+    (url) => /^https?:\/\/[\w.:[\]-]+$/.test(url) && URL.canParse(url) && !endpoints.some((each) => each.url === url),
+  );
+  const discovered = urls.slice(0, MAX_DISCOVERED).map(async (url) => ({
+    ...(await probe({ url, setting, ...(name !== undefined && { name: parseAddress(url).host }) })),
+    isDiscovered: true as const,
+  }));
+  return [...own, ...(await Promise.all(discovered))];
 }

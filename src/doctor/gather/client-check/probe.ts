@@ -44,15 +44,29 @@ export async function probeEndpoint(
     address.secure
       ? host.connect({ ...address, name: endpoint.name ?? address.host, alpn, files })
       : { socket: await host.dial(address.host, address.port), readFailure: async () => '' };
+  const ask = (path: string, body?: string) =>
+    open('http/1.1')
+      .then(({ socket }) =>
+        requestOnce(socket, { ...address, path, method: body ? 'POST' : 'GET' }, TIMEOUTS.request, body),
+      )
+      .catch(() => undefined); // the client's own request reports it
   const [answer, members] = await Promise.all([
     sendClientRequest(open, client, { endpoint, port }, host.name === undefined),
-    open('http/1.1')
-      .then(({ socket }) => requestOnce(socket, { ...address, path: '/members' }, TIMEOUTS.request))
-      .catch(() => undefined), // the client's own request reports it
+    ask('/members'),
   ]);
   const date = Date.parse(members?.headers.date ?? '');
-  const peers = members?.status === 200 ? parsePeers(members.body) : undefined;
-  return { endpoint, port, answer, ...(date > 0 && { skewMs: date - host.now() }), ...(peers && { peers }) };
+  const peers = members?.status === 200 ? parseMembers(parseFields(`{"list":${members.body}}`).list) : undefined;
+  const isListed = client.config.followsMembers && client.config.api === 'gateway' && answer.kind === 'ok';
+  const list = isListed ? await ask('/v3/cluster/member/list', '{}') : undefined;
+  const advertised = parseMembers(parseFields(list?.body ?? '').members)?.flatMap(({ clientUrls }) => clientUrls);
+  return {
+    endpoint,
+    port,
+    answer,
+    advertised,
+    ...(date > 0 && { skewMs: date - host.now() }),
+    ...(peers && { peers }),
+  };
 }
 
 async function inspectEndpoint(host: ClientHost, { url, name }: ClientEndpoint, signal: AbortSignal) {
@@ -138,8 +152,7 @@ async function describeFailure(thrown: unknown, channel: Channel | undefined): P
   return { kind: 'closed', ...(alert > 0 && { alert }) };
 }
 
-function parsePeers(body: string): Probe['peers'] {
-  const { list } = parseFields(`{"list":${body}}`);
+function parseMembers(list: unknown): Probe['peers'] {
   const toUrls = (urls: unknown): string[] => (Array.isArray(urls) ? urls.map(String) : []);
   const peers = (Array.isArray(list) ? list : []).map((each) => ({
     peerUrls: toUrls(each?.peerURLs),
