@@ -79,13 +79,22 @@ export interface LineRule extends Partial<Steps> {
  * quorum: etcd refuses the step without one. others-healthy: the cluster goes on without the member at fault. data-copied: another
  * member has its data. quorum-lost: more than half of the members are gone. alone: the cluster has only this member.
  * no-release-fault: no fault of etcd's release looks like this. Every harmful step needs that, too.
+ * maybe-container: etcd is not known to run directly on its host.
  */
-export type Need = 'quorum' | 'others-healthy' | 'data-copied' | 'quorum-lost' | 'alone' | 'no-release-fault';
+export type Need =
+  | 'maybe-container'
+  | 'quorum'
+  | 'others-healthy'
+  | 'data-copied'
+  | 'quorum-lost'
+  | 'alone'
+  | 'no-release-fault';
 
 /** Steps that remove a member, move its data away, restore a snapshot or force a new cluster have needs. */
 export type Step<Text = string> = Text | { text: Text; needs: readonly Need[] };
 
 export const onlyIf = (needs: Need | readonly Need[], text: string): Step => ({ text, needs: [needs].flat() });
+export const ifContainer = (text: string): Step => onlyIf('maybe-container', text);
 export const ifOthersHealthy = (text: string): Step => onlyIf('others-healthy', text);
 export const ifQuorumLost = (text: string): Step => onlyIf('quorum-lost', text);
 

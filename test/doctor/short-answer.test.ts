@@ -5,6 +5,7 @@ import { diagnoseEvidence, type Inspection } from '../../src/commands/doctor/dia
 import { dropProfileCommands, fillProfileName } from '../../src/commands/doctor/report.ts';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import { EMPTY_EVIDENCE } from '../../src/doctor/diagnose-symptom.ts';
+import type { Evidence } from '../../src/doctor/evidence.ts';
 import { explainText } from '../../src/doctor/explain-text.ts';
 import { suggestNextSteps } from '../../src/doctor/next-step.ts';
 import { buildReportSections } from '../../src/doctor/render.ts';
@@ -58,6 +59,13 @@ describe('every answer', () => {
 
   it('has a fix or a next step', () => {
     expect(listTexts(({ text }) => !/^ {2}(?:Fix|Next): |^ {4}etcd-wizard doctor/m.test(text))).toEqual([]);
+  });
+
+  it('has no advice for containers on a host without one', () => {
+    const isOnHosts = ({ door, members }: Evidence) =>
+      door === 'profile' && members.every(({ container, manager }) => !container && manager?.kind === 'systemd');
+    const advice = /Fix:.*\b(?:container|in Kubernetes|compose)\b/is;
+    expect(listTexts(({ text, evidence }) => isOnHosts(evidence) && advice.test(text))).toEqual([]);
   });
 
   it('shows a step that can lose data only with all other steps', () => {

@@ -237,7 +237,7 @@ export const BOOTSTRAP = createStopCauses('membership', [
       statesInLine(/(?<first>https?:\/\/[\w.[\]:-]+)\/db\/info: 404|failed to get etcd cluster info/, {
         title: t`The first server of K3s has no etcd, so no second server can join`,
         words: [
-          t`A server that was started alone keeps its data in SQLite. On the first server copy /var/lib/rancher/k3s/server, add cluster-init: true to /etc/rancher/k3s/config.yaml, and restart the service: from 1.22 on K3s takes its data over into etcd.`,
+          t`On the first server, back up /var/lib/rancher/k3s/server, add cluster-init: true to /etc/rancher/k3s/config.yaml, and restart the service. K3s 1.22 and later then migrate the data from SQLite to etcd.`,
           t`Once it is Ready, start the second server again. With an external database give both the same --datastore-endpoint in place of --server.`,
         ],
         commands: ['sudo ls /var/lib/rancher/k3s/server/db', 'kubectl get nodes -o wide'],

@@ -32,6 +32,7 @@ import {
 import { ofMembers, type Rule } from '../rules/frame.ts';
 import { hasClientAuth, isFromController } from '../rules/handshakes.ts';
 import { hasReleaseBefore } from '../rules/releases.ts';
+import { ifContainer } from '../types.ts';
 import { ANSWERED } from './answered.ts';
 import { inFamily, likely, likelyInLine, possibleInLine, states, statesInLine } from './family.ts';
 import { LIBRARY_RULES } from './program-rules.ts';
@@ -285,7 +286,10 @@ const OWN_CAUSES = inFamily('client', [
     ],
     leadsTo: ['http-to-tls-port', 'peer-unreachable'],
     words: [
-      t`Set --advertise-client-urls to the address that clients reach, with https, and restart the member. In a container that is the address of the host, with published ports; the certificate needs it, too.`,
+      t`Set --advertise-client-urls to the address that clients reach, with https, and restart the member.`,
+      ifContainer(
+        t`In a container that is the address of the host, with published ports; the certificate needs it, too.`,
+      ),
       t`The same holds for --initial-advertise-peer-urls and --initial-cluster. A member that is already in the cluster keeps the peer URL of the member list: change it with "etcdctl member update".`,
     ],
     commands: ['etcdctl member list -w table'],

@@ -19,7 +19,7 @@ import { getSettingValue } from '../rules/evidence-queries.ts';
 import type { Rule } from '../rules/frame.ts';
 import { ofMembers } from '../rules/frame.ts';
 import { detectWrongUnitUser } from '../rules/unit-lines.ts';
-import { ifOthersHealthy, ifQuorumLost, onlyIf } from '../types.ts';
+import { ifContainer, ifOthersHealthy, ifQuorumLost, onlyIf } from '../types.ts';
 import {
   ADD_MEMBER,
   DOWN,
@@ -153,7 +153,10 @@ const DIRECTORY = inFamily('data', [
     ],
     observe: [detectWrongUnitUser, detectUnwritableDataDir, detectForeignDataOwner],
     leadsTo: DOWN,
-    words: t`Give the directory to the user that etcd runs as, mode 0700; in Kubernetes by fsGroup.`,
+    words: [
+      t`Give the directory to the user that etcd runs as, with mode 0700.`,
+      ifContainer(t`In Kubernetes, use fsGroup for that.`),
+    ],
     commands: ['sudo chown -R etcd:etcd /var/lib/etcd', 'sudo chmod 0700 /var/lib/etcd'],
     fixedBy: 'replay',
   },

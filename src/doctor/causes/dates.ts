@@ -31,7 +31,7 @@ export const DATE_WITHOUT_TIMES =
 const LONG_AGO = Date.UTC(2016, 0, 1);
 
 /** A log has the certificates that its host refuses, and these are never its own. */
-const OF_REMOTES = t`The refused certificates are those of {remotes}. Renew them there, not only on the host that logs this.`;
+const OF_REMOTES = t`Renew the certificates of {remotes}: those are the ones that are refused.`;
 
 const dateRule = (order: 'after' | 'before', rule: Omit<LineRule, 'match'>): LineRule => ({
   match: DATE,

@@ -6,7 +6,7 @@ import { ifText } from '../log/whole-text.ts';
 import { isRefusedGateway } from '../refused-usage.ts';
 import { detectClosedPath, detectClosedSettings, detectUnlistedFile } from '../rules/file-access.ts';
 import { detectHttpsWithoutFiles, detectIncompleteClientPair, detectIncompleteKeyPair } from '../rules/protocol.ts';
-import type { LineRule } from '../types.ts';
+import { ifContainer, type LineRule } from '../types.ts';
 import { DOWN, inFamily, likely, likelyInLine, possibleInLine, states, statesInLine } from './family.ts';
 
 const PATH = String.raw`(?<file>(?:[A-Za-z]:)?[/\\]?[^\s:"']{0,299}[^\s:"',])`;
@@ -88,7 +88,12 @@ export const FILE = inFamily('file', [
     ],
     observe: detectUnlistedFile,
     leadsTo: DOWN,
-    words: t`Put the file in place or correct the path. In a container, mount the folder; if there is a folder in place of the file, remove it on the host and recreate the container.`,
+    words: [
+      t`Put the file in place or correct the path.`,
+      ifContainer(
+        t`In a container, mount the folder; if there is a folder in place of the file, remove it on the host and recreate the container.`,
+      ),
+    ],
     commands: ['ls -ld {file}'],
     fixedBy: 'replay',
   },
@@ -117,7 +122,10 @@ export const FILE = inFamily('file', [
     ],
     observe: detectClosedSettings,
     leadsTo: DOWN,
-    words: t`Give the file to the service’s user (keys 0600, certificates 0644), and see that every folder above can be entered. In Kubernetes: fsGroup, or defaultMode 0440 of the secret.`,
+    words: [
+      t`Give the file to the service’s user (keys 0600, certificates 0644), and see that every folder above can be entered.`,
+      ifContainer(t`In Kubernetes: fsGroup, or defaultMode 0440 of the secret.`),
+    ],
     commands: ['namei -l {file}', 'sudo chown etcd:etcd {file} && sudo chmod 0600 {file}'],
     fixedBy: 'replay',
   },

@@ -167,7 +167,7 @@ export const NAME = inFamily('name', [
     observe: detectPrintedNameMissing('peer'),
     words: [
       t`Issue the peer certificate of that member again with {name} among its SANs.`,
-      t`Or, if the peer URL is what is wrong, correct it: etcdctl member update ID --peer-urls=…`,
+      t`If the peer URL is wrong instead, correct it with "etcdctl member update".`,
     ],
     commands: ['etcd-wizard replay PROFILE'],
     fixedBy: 'replay',
@@ -178,7 +178,7 @@ export const NAME = inFamily('name', [
     explanation: t`On the peer port etcd checks more than the signature. The source address of the connection must be among the IP addresses of the peer’s certificate, or one of its DNS names must resolve to that address on the member that is dialled. With several addresses on one host, NAT, a container network or a VPN, a member may connect from an unexpected address.`,
     observe: detectPeerSourceNotInSan,
     words: [
-      t`Find out why that member connects from {name}: on its host, "ip route get ADDRESS-OF-THE-OTHER-MEMBER" shows the source address. No address translation (NAT) is allowed between members.`,
+      t`Find out why that member connects from {name}: on its host, "ip route get" with another member’s address shows the source address. No address translation (NAT) is allowed between members.`,
       t`If the certificate has DNS names only, the dialled member must be able to resolve them: in its DNS or /etc/hosts, wildcards also by reverse look-up (etcd-wizard handoff dns PROFILE --ptr).`,
       t`Then issue its peer certificate again with that address among the SANs, or make it connect from the right address (routes, NAT, or from etcd 3.6 on feature-gates: SetMemberLocalAddr=true if members advertise addresses).`,
     ],

@@ -25,7 +25,8 @@ export const PEM = createStopCauses('file', [
     ],
     observe: detectOtherKey,
     words: [
-      t`Install the certificate and the key that were made together; the first two commands must print the same line. If they do not, the third one shows the order in the file.`,
+      t`Install the certificate and the key that were made together, with the certificate first in its file.`,
+      t`They match if the hashes of their public keys are the same.`,
       t`A running etcd reads the pair again at every handshake, so it needs no restart.`,
     ],
     commands: [
@@ -96,7 +97,10 @@ export const PEM = createStopCauses('file', [
       ),
       likely(/remote error: tls: error decoding message/),
     ],
-    words: t`Check the file, and copy it again from its source; issue the certificate again if it breaks a rule. The second command repairs a binary certificate (DER), another label and a byte-order mark, the third takes a key out of a PKCS#12 file.`,
+    words: [
+      t`Check the file, and copy it again from its source; issue the certificate again if it breaks a rule.`,
+      t`"openssl x509" converts a certificate that is binary (DER), or has another label or a byte-order mark. "openssl pkcs12" extracts the key from a PKCS#12 file.`,
+    ],
     commands: [
       'head -c 300 {file}',
       'openssl x509 -in {file} -out certificate.pem',

@@ -1,4 +1,5 @@
 /** Settings, and where etcd takes them from. */
+
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
 import type { LogLine } from '../evidence.ts';
@@ -22,6 +23,7 @@ import {
 import { detectOutdatedCa } from '../rules/trust.ts';
 import { COMMAND_STEPS } from '../rules/unit-lines.ts';
 import { detectMisplacedKey, detectOldAddress, detectUnreadSettings } from '../rules/unread-settings.ts';
+import { ifContainer } from '../types.ts';
 import { createStopCauses, DOWN, inFamily, likely, likelyInLine, possible, states, statesInLine } from './family.ts';
 import { detectInvalidCipherSuites } from './protocol.ts';
 
@@ -171,7 +173,7 @@ export const SETTING = createStopCauses('setting', [
       detectConflictingAllowedNames,
       detectInvalidCipherSuites,
     ],
-    words: t`Correct the setting that the line names. In a profile it is under etcd.extraArgs.`,
+    words: t`Correct that setting, then start etcd.`,
     commands: [({ settings }) => settings, 'etcd --help'],
     fixedBy: 'replay',
   },
@@ -231,7 +233,9 @@ export const SETTING_SOURCE = inFamily('setting', [
     ],
     words: [
       t`Reload the unit and restart the members one by one, each after the previous one is healthy again.`,
-      t`Recreate a container that has the old file, and mount the folder, not the single file: the next renewal then takes effect by itself.`,
+      ifContainer(
+        t`Recreate a container that has the old file, and mount the folder, not the single file: the next renewal then takes effect by itself.`,
+      ),
     ],
     commands: [({ reload }) => reload, ({ restart }) => restart],
     fixedBy: 'replay',
@@ -249,7 +253,10 @@ export const SETTING_SOURCE = inFamily('setting', [
     ],
     observe: detectUnknownVariable,
     leadsTo: ['key-pair-incomplete', 'client-without-certificate'],
-    words: t`Correct {name}: its name must be the flag’s, in capitals, with underscores, after ETCD_; and in a list of a compose file "=" separates name and value, not a colon.`,
+    words: [
+      t`Correct {name}: the name is ETCD_ and the flag’s name, in capitals and with underscores.`,
+      ifContainer(t`In a Compose file’s list, "=" separates name and value, not a colon.`),
+    ],
     fixedBy: 'replay',
   },
   {

@@ -4,7 +4,7 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, getQuorum } from '../../etcd/members.ts';
-import type { Evidence } from '../evidence.ts';
+import type { Evidence, Manager } from '../evidence.ts';
 import { findMemberAt } from '../rules/evidence-queries.ts';
 import { listSuspects } from '../rules/known-faults.ts';
 import { judgeQuorum } from '../rules/quorum.ts';
@@ -103,7 +103,15 @@ function isAlone({ evidence }: Judged): boolean | undefined {
   return health.total > 1 ? false : isComplete || undefined;
 }
 
+function mayBeContainer({ evidence, blamed }: Judged): boolean {
+  const members = evidence.members.filter(({ name }) => blamed.length === 0 || blamed.includes(name));
+  const isService = ({ kind }: Partial<Manager> = {}): boolean => kind === 'systemd' || kind === 'openrc';
+  if (evidence.door === 'lines' || members.length === 0) return !isService(evidence.manager);
+  return members.some(({ container, manager, process }) => container !== undefined || !(isService(manager) || process));
+}
+
 const NEEDS: Readonly<Record<Need, NeedRule>> = {
+  'maybe-container': { holds: mayBeContainer },
   quorum: { holds: ({ hasQuorum }) => hasQuorum },
   'others-healthy': { holds: canSpareMember, check: checkOthers },
   'data-copied': { holds: hasCopy },

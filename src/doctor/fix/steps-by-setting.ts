@@ -11,7 +11,7 @@ import type { Surroundings } from './surroundings.ts';
 /** Steps for a node of Rancher or RKE that was in another cluster before, which also a single one may have been. */
 export const FORMER_RANCHER = {
   words: [
-    t`RKE and Rancher make all certificates of a cluster with one kube-ca.pem. A node that was in another cluster before, or whose Rancher was installed anew, still has the old one: its date and fingerprint show it.`,
+    t`Compare the date and fingerprint of kube-ca.pem on the nodes. A node that was in another cluster, or whose Rancher was reinstalled, still has the old one and has to be cleaned.`,
     t`If the node has nothing yet that is needed, clean it: stop and remove its Kubernetes containers, move /etc/kubernetes, /var/lib/etcd, /opt/rke, /etc/cni and /var/lib/cni aside (keep them until all works), and start the machine anew. Then register it again, or run "rke up".`,
     t`If the Rancher server runs on the same machine, leave its container and its folder (most often /var/lib/rancher) alone: they hold all clusters.`,
   ],
@@ -39,6 +39,7 @@ export const BY_SETTING: Readonly<Record<`${string} @${Setting}`, readonly Step<
     t`The path is the container’s own. Find out which folder on the host is mounted there, and give the container’s user read access to the files in it, and to every folder above.`,
     t`With SELinux (a dot after the mode in "ls -l") also mount the folder with :z.`,
   ],
+  'flag-value @profile': ['…', t`In the profile it is under etcd.extraArgs.`],
   'file-missing @container': [
     t`The path is the container’s own: mount the folder of the host that has the file, or correct the path.`,
   ],

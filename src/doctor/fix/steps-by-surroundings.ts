@@ -54,7 +54,7 @@ export const BY_SURROUNDINGS: Readonly<Record<`${string} @${Setting}`, readonly 
     '$ grep -n address cluster.yml',
   ],
   'file-unreadable @openshift': [
-    t`OpenShift lets a pod run as a user of its project, who may not read a mounted secret. This is changed in the values of the chart, not at the file.`,
+    t`In the chart’s values, make the mounted secret readable for the user that OpenShift assigns to the pod.`,
     t`Bitnami’s chart, also as a part of others, leaves its own user and group out on OpenShift: set global.compatibility.openshift.adaptSecurityContext to disabled, and allow the pod’s service account that user (security context constraint nonroot-v2 or anyuid).`,
     t`With another chart, set defaultMode 0444 for the volume of the secret.`,
     ({ status }) => status,

@@ -223,7 +223,7 @@ export const detectDialledElsewhere: Rule = inText(({ lines }) => {
     lines: failed,
     values: { given: first.name, listed: address },
     words: [
-      t`The client reached {given}, asked it for its members, and got {listed}, where it finds itself. The client’s settings are right: on etcd set --advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) to the address that clients use, http://{given}:2379 (https with TLS), and make its container again, or restart it. Its data stays.`,
+      t`Set etcd’s --advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) to http://{given}:2379 (https with TLS), then restart it or recreate its container. The client’s settings are right: it reached {given}, and the member list sent it to {listed}.`,
       t`If the member list has no such address, the client’s host takes {given} for itself: look into its /etc/hosts.`,
     ],
     commands: ['etcdctl --endpoints={given}:2379 member list', 'getent hosts {given}'],

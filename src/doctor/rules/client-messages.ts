@@ -111,8 +111,8 @@ export const LOST_PACKETS = saysInLine(/^curl: \(28\)/, {
     lines.some(({ raw }) => /Client hello/i.test(raw)) && !lines.some(({ raw }) => /Server hello/i.test(raw)),
   title: t`The connection opens, and then the TLS handshake gets no answer`,
   words: [
-    t`Through a VPN or an overlay network, large packets are lost if the MTU is too high: the first command fails then, and works with a smaller size. Lower the MTU of that interface on both ends (WireGuard: MTU = 1380).`,
-    t`If it works, etcd itself hangs or waits for a quorum: its log has the reason.`,
+    t`If a large ping fails and a smaller one works, lower the MTU of the VPN or overlay network on both ends (WireGuard: MTU = 1380).`,
+    t`If the large ping works, etcd itself hangs or waits for a quorum: its log has the reason.`,
   ],
   commands: ['ping -c 3 -M do -s 1372 {remote}', 'ip link', ({ log }) => log()],
 });

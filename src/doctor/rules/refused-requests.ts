@@ -154,8 +154,8 @@ export const ENDED_LOGIN: Partial<LineRule> = {
   when: ifText((lines) => !usesJwt(lines)),
   title: t`The client’s login at etcd has ended, and the client does not log in again`,
   words: [
-    t`User, password and roles are right: the client was logged in. etcd forgets a login after five minutes without a request at the same member, at its restart, and when users or roles change.`,
     t`Restart the client, and let it log in again on this error (code 16, Unauthenticated): make a new client object, or call Authenticate again. etcdctl and the client for Go do that by themselves, and so do newer releases of some others.`,
+    t`User, password and roles are right: the client was logged in. etcd forgets a login after five minutes without a request at the same member, at its restart, and when users or roles change.`,
     t`A longer life helps clients that are idle for long: --auth-token-ttl=86400 (seconds) on all members, in etcd 3.5 and later and the last releases of 3.3 and 3.4. With --auth-token=jwt,… a login also holds at all members and after restarts.`,
   ],
   commands: ['etcdctl --user NAME get --prefix --limit=1 /'],

@@ -7,7 +7,7 @@ import { isConfigKey } from '../../etcd/known-flags.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import type { LogLine } from '../evidence.ts';
 import { quoteLine } from '../observe.ts';
-import type { Steps } from '../types.ts';
+import { ifContainer, type Steps } from '../types.ts';
 import { isLoopback, parseUrl } from './evidence-queries.ts';
 import { inText, type Rule, type Sign } from './frame.ts';
 import { findRunningRelease } from './releases.ts';
@@ -47,7 +47,8 @@ function findIgnoredFile(
 const STEPS: Readonly<Record<'environment' | 'config-file' | 'flag', Steps>> = {
   environment: {
     words: [
-      t`A file with variables has no effect by itself: what starts etcd has to read it. In a unit of systemd write EnvironmentFile= with the path of that file under [Service]. For a container it is --env-file, or env_file in a compose file.`,
+      t`Have the service read that file: in a systemd unit, add EnvironmentFile= with its path under [Service].`,
+      ifContainer(t`For a container, use --env-file, or env_file in a Compose file.`),
       t`Then have systemd read the unit, and start etcd again. Its first lines name what it uses.`,
     ],
     commands: [

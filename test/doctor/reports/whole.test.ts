@@ -111,7 +111,7 @@ it('a wrong certificate is explained without what merely follows from it', async
   ).toMatchInlineSnapshot(`
     "✗ pi2: A peer’s certificate does not name the address that the other members dial
       /etc/etcd/tls/current/peer.pem on pi2 names pi2.lan, 10.0.20.99; pi1 dials 10.0.20.12.
-      Fix: Issue the peer certificate of that member again with 10.0.20.12 among its SANs. Or, if the peer URL is what is wrong, correct it: etcdctl member update ID --peer-urls=…
+      Fix: Issue the peer certificate of that member again with 10.0.20.12 among its SANs. If the peer URL is wrong instead, correct it with "etcdctl member update".
       All steps: --verbose"
   `);
 });
@@ -126,7 +126,7 @@ it('a member that does not start has the cause without its consequences', async 
     "✗ pi2: A certificate or key file holds nothing that Go can read
       /etc/etcd/tls/current/server-key.pem on pi2 is empty.
 
-      Fix: Check the file, and copy it again from its source; issue the certificate again if it breaks a rule. The second command repairs a binary certificate (DER), another label and a byte-order mark, the third takes a key out of a PKCS#12 file.
+      Fix: Check the file, and copy it again from its source; issue the certificate again if it breaks a rule.
       All steps: --verbose"
   `);
 });

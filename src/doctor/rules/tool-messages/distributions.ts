@@ -128,8 +128,8 @@ const OTHERS: readonly ToolMessage[] = [
     followedBy: /==> (?:Detected data from previous|Cluster not responding|Disaster recovery is disabled)/,
     title: t`Bitnami’s start script does not let etcd start, because no other pod answers; the data is sound`,
     words: [
-      t`The script found the data of before, and asks the other pods whether the cluster works. With a single replica there is none that could answer, and after a stop of all pods each waits for the others.`,
-      t`Chart 4.4.1 and later start etcd on its data in that case: upgrade the chart with the same values, and keep the volumes (PVC). Without them, or with a start from a snapshot, newer changes would be lost.`,
+      t`Upgrade the chart to 4.4.1 or later with the same values, and keep the volumes (PVC). Without them, or with a start from a snapshot, newer changes would be lost.`,
+      t`Older charts wait for another pod to answer, which never happens with one replica or after all pods have stopped.`,
     ],
     commands: ['kubectl get pods,pvc', 'helm list', 'helm upgrade RELEASE bitnami/etcd --version 4.4.1 --reuse-values'],
   },
