@@ -48,9 +48,9 @@ export interface Result {
 const hash = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
 
 /** @param mustWork a failure is not recorded: it may come from a timeout on a busy machine */
-async function findRun(subject: Case, change: string, mustWork: boolean, reusesRuns = false): Promise<ClientRun> {
+async function findRun(subject: Case, commands: string, mustWork: boolean, reusesRuns = false): Promise<ClientRun> {
   const { member, client, file, settings } = subject;
-  const recipe = [member.version, member.fault, client.id, await readFile(file, 'utf8'), change];
+  const recipe = [member.version, member.fault, client.id, await readFile(file, 'utf8'), commands];
   const folder = join(cacheFolder, 'client-runs');
   const path = join(folder, hash(JSON.stringify(recipe).replaceAll(settings.folder, '')));
   const recorded = reusesRuns ? await readFile(path, 'utf8').catch(() => undefined) : undefined;
@@ -72,7 +72,7 @@ async function score(subject: Case, run: ClientRun, { reusesRuns, inspect }: Tri
     checked: await scoreConfiguration(subject),
     output: await scoreText(subject, run.output),
     withLog: await scoreText(subject, `${run.output}\n${run.log}`),
-    fix: await scoreFix(subject, (change) => findRun(subject, change, true, reusesRuns)),
+    fix: await scoreFix(subject, (commands) => findRun(subject, commands, true, reusesRuns)),
   };
   return { ...about, configuration, cell };
 }

@@ -96,8 +96,8 @@ export interface FixScore extends Score<'works' | 'fails' | 'words'> {
   isShownInFull: boolean;
 }
 
-/** @param rerun runs the client again; `change` identifies what was done */
-export async function scoreFix(subject: Case, rerun: (change: string) => Promise<ClientRun>): Promise<FixScore> {
+/** @param rerun runs the client again, after these commands */
+export async function scoreFix(subject: Case, rerun: (commands: string) => Promise<ClientRun>): Promise<FixScore> {
   await addSpareFiles(subject);
   const { findings, got } = await diagnose(['--client', subject.file], subject);
   const { out: shown } = await runDoctor(['--client', subject.file], subject);
@@ -119,6 +119,6 @@ export async function scoreFix(subject: Case, rerun: (change: string) => Promise
   } catch (error) {
     return conclude('fails', `${change}: ${error}`);
   }
-  const { works, output } = await rerun(change);
+  const { works, output } = await rerun(commands.join('\n'));
   return works ? conclude('works', change) : conclude('fails', `${change}\n${output}`);
 }
