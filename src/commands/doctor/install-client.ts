@@ -5,7 +5,7 @@ import type { DoctorJob } from '../../../components/doctor-services.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { quote } from '../../base/quote.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
 import { listFailures } from '../../doctor/client/diagnose-client.ts';
 import type { ClientTest } from '../../doctor/client/evidence.ts';
 import type { ClientChange } from '../../doctor/client/types.ts';
@@ -14,7 +14,7 @@ import { head, type ReportSection, text } from '../../doctor/report-sections.ts'
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { getInstallPlace, getOtherPlace, type InstallPlace } from '../../handoff/places.ts';
-import type { ClientFiles, ConsumerKind } from '../../handoff/types.ts';
+import { type ClientFiles, type ConsumerKind, OWN_CLIENT } from '../../handoff/types.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import type { AccessOptions } from '../../operations/shared/connect-options.ts';
 import { verifyLikeGo } from '../../pki/verify.ts';
@@ -25,6 +25,7 @@ import { installFiles } from '../handoff/consumers.ts';
 import { confirmAction } from '../shared/confirm.ts';
 import { type ClientInspection, type ClientTarget, inspectClient } from './client.ts';
 import { type InspectOptions, toConnectHost } from './inspect.ts';
+import { canIssue, issueClient } from './issue-client.ts';
 import { printReport } from './report.ts';
 
 /** The programs that have a hand-off of their own, by their id in the table of clients. */
@@ -62,6 +63,14 @@ function hasValidCertificate({ files: { certificate, key = certificate }, cluste
   return verdict.ok && key?.key?.publicKey === leaf.publicKey;
 }
 
+/** The Common Name for a program's own certificate. A command that the user runs takes the user's. */
+function nameOwnClient({ config: { program }, host = 'local' }: ClientTest): string | undefined {
+  const kind = HANDOFFS[program.id];
+  if (kind !== undefined) return OWN_CLIENT[kind];
+  if (program.id === 'other') return `client-${host.replace(/[^\w.-]/g, '-')}`.slice(0, 64);
+  return ['etcdctl', 'curl', 'wget'].includes(program.id) ? undefined : program.id;
+}
+
 function choosePlace({ config, service, files }: ClientTest, cluster: string, login?: string): InstallPlace {
   const { id, limits, reload } = config.program;
   const kind = HANDOFFS[id];
@@ -88,11 +97,17 @@ export interface InstallRequest {
 export async function installClientFiles(io: CommandIo, request: InstallRequest): Promise<ReportSection[] | undefined> {
   const { test, host, access, job } = request;
   const { name } = test.cluster;
-  const { profile } = await openProfile(io, name);
   const kind = HANDOFFS[test.config.program.id];
-  const bundle = await findBundle(io, profile, quote(name), kind ?? 'etcdctl', { format: '', check: false });
-  const { client } = bundle;
   const isCaOnly = host !== undefined && hasValidCertificate(test);
+  const loaded = await openProfile(io, name);
+  const own = isCaOnly ? undefined : nameOwnClient(test);
+  const isKnown = loaded.profile.certificates.clients.some(({ commonName }) => commonName === own);
+  const isNew = own !== undefined && !isKnown && canIssue(loaded);
+  if (isNew && !(await issueClient(io, loaded, own, request))) return undefined;
+  const { profile } = isNew ? await openProfile(io, name) : loaded;
+  const choice = { format: '', check: false, ...((isNew || isKnown) && { client: own }) };
+  const bundle = await findBundle(io, profile, quote(name), kind ?? 'etcdctl', choice);
+  const { client } = bundle;
   const rights = isCaOnly ? [] : [t`With these files, it can use ${profile.name} as the client "${client}".`];
   if (host === undefined) {
     const out = join(io.environment.HOME ?? homedir(), `etcd-${profile.name}-${client}`);
@@ -160,4 +175,13 @@ export async function fixClient(io: CommandIo, target: ClientTarget, options: In
   // The fault remains until the user has changed the settings; another fix for it would only confuse.
   const isPending = left !== undefined && now.diagnosis.findings[0]?.id === before.diagnosis.findings[0]?.id;
   return isPending && !io.flags.json ? EXIT.findings : printReport(io, now);
+}
+
+/** The same check with `--fix`, if the user would otherwise have to get the right files by hand. */
+export function suggestInstall(inspection: ClientInspection, { file, ssh, profile }: ClientTarget): string | undefined {
+  const test = findFixable(inspection);
+  const [failure] = test ? listFailures(test) : [];
+  if (!failure?.needsFiles || typeof ssh === 'object') return undefined;
+  const words = [profile ?? [], '--client', file ?? '-', ssh === undefined ? [] : ['--ssh', ssh], '--fix'];
+  return `etcd-wizard doctor ${quoteAll(words.flat())}`;
 }

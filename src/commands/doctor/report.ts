@@ -42,6 +42,8 @@ export interface ReportInput {
   profile?: unknown;
   /** Of a saved cluster, whose findings `--fix` may repair. */
   name?: string;
+  /** Applies the first finding's fix. Default: `--fix` of the saved cluster, if that can. */
+  fixCommand?: string | undefined;
 }
 
 function findFixCommand({ evidence, diagnosis, name }: ReportInput): string | undefined {
@@ -56,7 +58,7 @@ function findFixCommand({ evidence, diagnosis, name }: ReportInput): string | un
 export async function printReport(io: CommandIo, shown: ReportInput): Promise<number> {
   const { evidence, diagnosis, next, bundle } = shown;
   const matrices = buildMatrices(evidence, diagnosis.findings, CATALOGUE);
-  const fixCommand = findFixCommand(shown);
+  const fixCommand = shown.fixCommand ?? findFixCommand(shown);
   const report = (full: boolean, cells?: number) =>
     formatDiagnosis(
       buildReportSections({

@@ -107,8 +107,12 @@ async function diagnoseClient(io: CommandIo, profile: string | undefined, file: 
   const target = { ...source, ssh: options.ssh[0], profile };
   const inspectOptions = await createInspectOptions(io, options);
   if (options.fix) return (await import('./install-client.ts')).fixClient(io, target, inspectOptions);
-  const { evidence, diagnosis, next } = await inspectClient(io, target, inspectOptions);
-  return (await import('./report.ts')).printReport(io, { evidence, diagnosis, next, bundle: options.bundle });
+  const inspection = await inspectClient(io, target, inspectOptions);
+  const { evidence, diagnosis, next, tests } = inspection;
+  const isFixable = diagnosis.findings.length > 0 && tests.some(({ cluster }) => cluster !== undefined);
+  const fixCommand = isFixable ? (await import('./install-client.ts')).suggestInstall(inspection, target) : undefined;
+  const report = { evidence, diagnosis, next, fixCommand, bundle: options.bundle };
+  return (await import('./report.ts')).printReport(io, report);
 }
 
 /** Prints what log lines mean, and the command that would confirm the cause. */

@@ -32,9 +32,10 @@ function turnOnTls(test: ClientTest, probe: Probe): Remedy {
     ...(isBare && probe.port.asksCertificate ? [provideCertificate(test, probe)] : []),
   ];
   // Files that are already there need no words of their own.
-  const words = parts.flatMap((part) => (part.isAtHand ? [] : part.words));
+  const words = parts.flatMap((part) => (part.needsFiles ? part.words : []));
   return {
     words: [t`Switch to HTTPS.`, ...words].join(' '),
+    needsFiles: words.length > 0,
     change: Object.assign({ scheme: 'https' }, ...parts.map(({ change }) => change)),
   };
 }

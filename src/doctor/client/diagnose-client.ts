@@ -64,10 +64,10 @@ function blameAdvertisedUrl(test: ClientTest, { endpoint }: Probe, { setting, ..
   return { ...failure, fact, isOnServer: true, fix };
 }
 
-export const listFailures = (test: ClientTest): { probe: Probe; id: string }[] =>
+export const listFailures = (test: ClientTest): { probe: Probe; id: string; needsFiles: boolean }[] =>
   test.probes.flatMap((probe) => {
-    const id = runChecks(test, probe).failure?.id;
-    return id === undefined ? [] : { probe, id };
+    const { failure } = runChecks(test, probe);
+    return failure ? { probe, id: failure.id, needsFiles: failure.fix.needsFiles === true } : [];
   });
 
 /** @param tests one for each etcd connection in the client's configuration */

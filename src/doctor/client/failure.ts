@@ -13,8 +13,8 @@ export interface Remedy {
   /** Of the client's settings. `edits` are used as they are. */
   change?: ClientChange;
   edits?: Edit[];
-  /** The files in `change` exist already. */
-  isAtHand?: true;
+  /** The user has to get the files in `change` first. */
+  needsFiles?: boolean;
 }
 
 export interface Failure {

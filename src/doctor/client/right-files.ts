@@ -37,13 +37,13 @@ export const getServerIssuer = ({ port }: Probe): string => shortenName(port.cha
 
 export function provideCa(test: ClientTest, probe: Probe): Remedy {
   const found = findCaFile(test, probe);
-  if (found !== undefined)
-    return { words: t`Use the CA that signed etcd’s certificate.`, change: { ca: found.path }, isAtHand: true };
+  if (found !== undefined) return { words: t`Use the CA that signed etcd’s certificate.`, change: { ca: found.path } };
   const ca = choosePath(test, 'etcd-ca.pem');
   const issuer = getServerIssuer(probe);
   return {
     words: issuer === '' ? t`Copy etcd’s CA certificate to ${ca}.` : t`Copy the certificate of "${issuer}" to ${ca}.`,
     change: { ca },
+    needsFiles: true,
   };
 }
 
@@ -86,14 +86,13 @@ export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous
       return key ? [{ certificate: file.path, key: key.path }] : [];
     return file.key || key.path === `${file.path}.key` ? [{ certificate: file.path }] : [];
   });
-  if (pair !== undefined)
-    return { words: t`Use the valid client certificate in the same folder.`, change: pair, isAtHand: true };
+  if (pair !== undefined) return { words: t`Use the valid client certificate in the same folder.`, change: pair };
   const ca = shortenName(probe.port.acceptableCas?.[0] ?? probe.port.chain.at(-1)?.issuer ?? 'etcd');
   const words = isAnonymous
     ? t`Issue a client certificate without a Common Name from "${ca}".`
     : t`Issue a client certificate (clientAuth) from "${ca}".`;
   const certificate = choosePath(test, 'etcd-client.pem');
   if (test.config.program.limits.readsKeyBesideCertificate)
-    return { words: `${words} ${t`Put it and its key into one file.`}`, change: { certificate } };
-  return { words, change: { certificate, key: choosePath(test, 'etcd-client-key.pem') } };
+    return { words: `${words} ${t`Put it and its key into one file.`}`, change: { certificate }, needsFiles: true };
+  return { words, change: { certificate, key: choosePath(test, 'etcd-client-key.pem') }, needsFiles: true };
 }

@@ -1,0 +1,43 @@
+/** Gives a program a client certificate of its own, which can be revoked without locking anyone else out. */
+import type { DoctorJob } from '../../../components/doctor-services.ts';
+import { t } from '../../base/language.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { buildRequest } from '../../operations/index.ts';
+import type { AccessOptions } from '../../operations/shared/connect-options.ts';
+import { loadSecretFiles } from '../../operations/shared/converge.ts';
+import { startRequest } from '../../operations/shared/run.ts';
+import type { Interaction } from '../../plan/interaction.ts';
+import { formatPlan } from '../../plan/render.ts';
+import { hasLimitedClients } from '../../profile/client-access.ts';
+import type { ProfileFile } from '../../profile/schema.ts';
+import type { LoadedProfile } from '../../profile/store.ts';
+
+/** Otherwise a new client needs a decision of the user: its rights, a Vault role, or a signature from elsewhere. */
+export const canIssue = ({ profile, stored }: LoadedProfile): boolean =>
+  stored &&
+  !hasLimitedClients(profile) &&
+  profile.ca.allowedNames.client === undefined &&
+  (profile.ca.source === 'self-signed' || profile.ca.existing?.keyFile !== undefined);
+
+/** Adds the client to the profile and replays it. @returns false if the plan was declined */
+export async function issueClient(
+  given: CommandIo,
+  { profile }: LoadedProfile,
+  commonName: string,
+  { access, job }: { access: AccessOptions; job: Pick<DoctorJob, 'interaction' | 'signal' | 'confirm'> },
+): Promise<boolean> {
+  const io = await loadSecretFiles(given, access);
+  const apply = (file: ProfileFile): ProfileFile => {
+    const others = (file.certificates?.clients ?? profile.certificates.clients).filter(
+      (each) => each.commonName !== commonName,
+    );
+    return { ...file, certificates: { ...file.certificates, clients: [...others, { commonName }] } };
+  };
+  const interaction: Interaction = {
+    ...job.interaction,
+    acceptPlan: (plan) => job.confirm(formatPlan(plan), t`Add the client "${commonName}" to ${profile.name}?`),
+  };
+  const request = await buildRequest(io, 'settings', profile.name, { apply });
+  const run = { interaction, signal: job.signal, emit: () => undefined };
+  return (await startRequest(io, request, access, run)).outcome !== 'declined';
+}
