@@ -7,7 +7,7 @@ import type { Directive, RunningProxy, ServiceManager } from '../hosts/discovery
 import type { Crl } from '../pki/crl.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Change } from './changes/compare.ts';
-import type { ClientSettings } from './log/client-settings.ts';
+import type { PastedClient } from './log/client-settings.ts';
 import type { Printed } from './printed/types.ts';
 import type { Told } from './told/types.ts';
 
@@ -27,14 +27,10 @@ export interface Manager {
   logFile?: string;
 }
 
-export interface Evidence {
+export interface Evidence extends PastedClient {
   door: EvidenceSource;
   /** In a pasted log; members have their own. */
   manager?: Manager;
-  /** The client that a pasted text is about, by its configuration or by the wording of its errors. */
-  program?: { id: string; name: string };
-  /** That client's etcd settings, if the text has its configuration. */
-  clientSettings?: ClientSettings;
   /** Epoch milliseconds, this computer's clock. */
   at: number;
   /** Last successful replay, same clock. Once the cluster is healthy, older log lines are outdated. */
@@ -85,10 +81,7 @@ export type FileRole =
 /** Metadata and content of a certificate, key, CA or CRL file. */
 export interface FileEvidence {
   path: string;
-  /**
-   * Path in etcd's container. `mounted`: `path` is the host's path for it; otherwise the file exists only in the
-   * container.
-   */
+  /** Path in etcd's container. `mounted`: `path` is the host's path for it; otherwise it exists only in the container. */
   inside?: { path: string; mounted: boolean };
   exists: boolean;
   /** Why the file could not be read, as root or because root access was not available. */

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { cleanLine } from '../base/clean.ts';
 import { t } from '../base/language.ts';
 import { readClientConfigs } from './client/read/index.ts';
-import type { ClientConfig, ClientSetting } from './client/types.ts';
+import type { ClientChange, ClientConfig, ClientSetting } from './client/types.ts';
 import type { Evidence } from './evidence.ts';
 import type { Edit, Finding } from './types.ts';
 
@@ -47,6 +47,9 @@ function correct(id: string, config: ClientConfig): Correction | undefined {
     const words = t`Put the setting where ${program.name} reads it.`;
     return ignored[0] && { words, setting: ignored[0].setting, edits: ignored.flatMap(({ edits }) => edits) };
   };
+  // The program already reads a file from that folder, so it needs no new mount.
+  const add = (change: ClientChange): Edit[] =>
+    config.edit(change).filter(({ text }) => !(ca ?? certificate) || /etcd-(?:ca|client|client-key)\.pem/.test(text));
   const ofPeers = endpoints.filter(({ url }) => url.endsWith(':2380'));
   if (id === 'client-dials-peer-port')
     return {
@@ -66,14 +69,14 @@ function correct(id: string, config: ClientConfig): Correction | undefined {
     return (
       restore('ca') ?? {
         words: t`Copy etcd’s CA certificate to ${beside('etcd-ca.pem')}.`,
-        edits: config.edit({ ca: beside('etcd-ca.pem') }),
+        edits: add({ ca: beside('etcd-ca.pem') }),
       }
     );
   if (id === 'client-without-certificate' && certificate === undefined)
     return (
       restore('certificate', 'key') ?? {
         words: t`Give ${program.name} a client certificate and key from the CA that etcd trusts.`,
-        edits: config.edit({ certificate: beside('etcd-client.pem'), key: beside('etcd-client-key.pem') }),
+        edits: add({ certificate: beside('etcd-client.pem'), key: beside('etcd-client-key.pem') }),
       }
     );
   return undefined;

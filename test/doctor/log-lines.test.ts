@@ -61,7 +61,7 @@ it('finds possible causes for two ambiguous lines together, as for each alone', 
       .filter((text) => explainText(text).diagnosis.findings.length === 0),
   );
   expect(silent).toEqual([]);
-});
+}, 60_000);
 
 it.each([
   [

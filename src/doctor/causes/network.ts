@@ -53,6 +53,12 @@ const isAboutCoreDns = judgeOnce(
     lines.some(({ raw }) => /\betcd\s+\S+\s*\{|plugin[ /]"?etcd|etcd plugin|path \/skydns/i.test(raw)),
 );
 
+/** Hosts that answered a client's handshake. A client that gives up also times out the dials that it has just begun. */
+const listAnswering = judgeOnce((lines) => {
+  const answered = lines.filter(({ side, raw }) => side === 'dialler' && /\b(?:tls|x509): |server preface/.test(raw));
+  return new Set<string | undefined>(answered.flatMap(({ remote }) => remote ?? []));
+});
+
 function listensLocally({ target = '', remote = '' }: LogLine, lines: readonly LogLine[]): boolean {
   const port = /:(\d+)(?:\/|$)/.exec(target.replace(/^\w+:\/\//, ''))?.[1] ?? '';
   return !/^(?:127\.|localhost$|::1$)/.test(remote) && listListeningPorts(lines).get(port) === true;
@@ -173,7 +179,11 @@ export const NETWORK = inFamily('network', [
       likely(
         /dial tcp(?: (?<target>\S{1,120}?))?: (?:connect: )?(?:i\/o timeout|connection timed out)/,
         // Images and discovery services are elsewhere.
-        { blames: 'other', when: ({ raw }) => !/:53: |\bpull\b|discovery[:.]/.test(raw) },
+        {
+          blames: 'other',
+          when: ({ raw, program, remote }, _match, lines) =>
+            !/:53: |\bpull\b|discovery[:.]/.test(raw) && (program === 'etcd' || !listAnswering(lines).has(remote)),
+        },
       ),
       statesInLine(
         /(?:no route to host|network is unreachable|host is (?:down|unreachable)|No route to host|EHOSTUNREACH|ENETUNREACH)/,

@@ -73,7 +73,7 @@ export const PEM = createStopCauses('file', [
     ],
     leadsTo: ['self-signed-server', 'certificate-not-pem'],
     words: [
-      t`If the key’s first lines say ENCRYPTED, remove the passphrase. Otherwise install the right key file.`,
+      t`Remove the key’s passphrase, or install the right key file if it has none.`,
       t`For another kind of key make a new one, ECDSA P-256 is a good choice, and have its certificate issued.`,
     ],
     commands: ['head -3 {file}', 'openssl pkey -in {file} -out key-without-passphrase.pem'],
@@ -124,7 +124,7 @@ export const PEM = createStopCauses('file', [
     ],
     observe: detectFileInTwoRoles,
     leadsTo: ['certificate-not-pem', 'wrong-ca', 'server-san-missing', 'peer-without-client-auth'],
-    words: t`Compare each setting with what its file holds: the first line of each PEM block says what it is. Issue a certificate for the member where it has none.`,
+    words: t`Point each setting at the right file: certificate, key and CA may be swapped. The first line of each PEM block says what it is.`,
     commands: ['grep -h BEGIN CERTIFICATE-FILE KEY-FILE CA-FILE'],
     fixedBy: 'replay',
   },

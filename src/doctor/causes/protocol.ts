@@ -5,7 +5,7 @@ import { anyCaseOf } from '../any-of.ts';
 import type { LogLine } from '../evidence.ts';
 import { readTypedCommands } from '../log/typed-command.ts';
 import { ifText, judgeOnce } from '../log/whole-text.ts';
-import { detectPlainEntry, detectTlsEntry, IN_MESH, PLAIN_TO_TLS } from '../rules/client-messages.ts';
+import { IN_MESH, PLAIN_TO_TLS } from '../rules/client-messages.ts';
 import {
   detectAdvertisedPeerPort,
   detectMembersWithoutCommonTls,
@@ -121,7 +121,6 @@ export const PROTOCOL = inFamily('protocol', [
         when: ifText((lines) => readTypedCommands(lines).isPlain),
       },
     ],
-    observe: detectPlainEntry,
     words: [
       t`Write https:// before the address, and give the client the CA, its certificate and its key.`,
       t`For /metrics and /health alone dial the plain port of --listen-metrics-urls, with kubeadm 2381.`,
@@ -157,8 +156,7 @@ export const PROTOCOL = inFamily('protocol', [
         },
       ),
     ],
-    observe: detectTlsEntry,
-    words: t`If the port should use TLS, give the listen URL https:// and the member its certificate files. Otherwise (metrics on 2381) dial http://.`,
+    words: t`Dial http://, or turn on TLS for this port with an https:// listen URL and certificate files.`,
     commands: ['curl -sS http://{target}/version', ({ settings }) => settings],
     fixedBy: 'replay',
   },
@@ -285,7 +283,8 @@ export const PROTOCOL = inFamily('protocol', [
           'ALERT_NO_APPLICATION_PROTOCOL',
           /(?:400 No required SSL certificate|The plain HTTP request was sent to HTTPS port)/,
         ]),
-        { blames: 'nobody' },
+        // These mean that the proxy itself does not reach etcd.
+        { blames: 'nobody', when: ({ raw }) => !/\b50[234] \(/.test(raw) },
       ),
       likelyInLine(
         /\b(?:Zscaler|Netskope|BlueCoat|Blue Coat|Palo Alto|FortiGate|Fortinet|Sophos|Cisco Umbrella|Kaspersky|Avast|ESET|Check Point|WatchGuard|mitmproxy|Squid)\b|Kubernetes Ingress Controller Fake Certificate|TRAEFIK DEFAULT CERT|tls: downgrade attempt detected/,

@@ -137,7 +137,7 @@ export const TRUST = inFamily('trust', [
     observe: [detectWithheldCertificate, detectUnacceptableCa, detectMissingTrustedCa, detectPrintedOtherIssuer],
     leadsTo: ['no-existing-cluster'],
     words: [
-      t`Give the side that refuses the CA that signed the certificate, or reissue the certificate from a CA that it trusts.`,
+      t`Add the certificate’s CA to the CA file on the refusing side, or reissue the certificate from a CA in that file.`,
       t`A member reads its CA file only when it starts, so restart it after a change. A member with --client-cert-auth but no --trusted-ca-file (or the same for peers) trusts none of your CAs: configure the file.`,
     ],
     commands: [

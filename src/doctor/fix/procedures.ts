@@ -26,7 +26,7 @@ const OF_CAUSES = Object.entries({
   'already-bootstrapped': t`Bring back the member’s original data, or replace the member.`,
   'member-removed': t`Keep the removed member stopped, or add it again as a new member.`,
   'cluster-id-mismatch': t`Find out which member belongs to another cluster, then reconfigure or replace it.`,
-  'joined-as-new': t`Stop the member that formed its own cluster, and join it to the existing one.`,
+  'joined-as-new': t`Stop the member that formed its own cluster, and join it to the existing one with --initial-cluster-state=existing.`,
   'cluster-split': t`Stop client writes, find out which side has the current data, then rejoin the other side.`,
   'former-self-listed gone-member-listed': t`Check that the other members work, then remove the outdated entry from the member list.`,
   'member-not-started': t`Start the member that was added, or undo its addition.`,
@@ -40,7 +40,8 @@ const OF_CAUSES = Object.entries({
   'snapshot-restore restored-without-names': t`Restore again from an intact snapshot, into a new directory, with each member’s own settings.`,
   'restored-elsewhere': t`Put the restored data where etcd finds it.`,
   'quota-exceeded revision-too-late space-not-released': t`Compact to the current revision, defragment one member at a time, then disarm any alarm.`,
-  'peer-http-https-mix peers-without-tls': t`Change the peer URLs, both in the member list and in each member’s settings.`,
+  'peer-http-https-mix': t`Set --listen-peer-urls back to the scheme that the others dial. Then move one member at a time to https with "member update".`,
+  'peers-without-tls': t`Change the peer URLs, both in the member list and in each member’s settings.`,
   'ca-expired': t`Renew or replace the CA on all members and clients.`,
 });
 

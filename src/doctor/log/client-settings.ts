@@ -1,5 +1,12 @@
+export interface PastedClient {
+  /** The client that a pasted text is about, by its configuration or by the wording of its errors. */
+  program?: { id: string; name: string };
+  /** Its etcd settings, if the text has its configuration. */
+  clientSettings?: ClientSettings;
+}
+
 /** What a pasted configuration says of a client's connection to etcd. Unlike a `ClientConfig`, it is plain data. */
-export interface ClientSettings {
+interface ClientSettings {
   urls: string[];
   /** Paths. */
   ca?: string;

@@ -150,7 +150,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
           /waiting for etcd session|Ensure that etcd is running on/,
           'Unable to setup kvstore',
           // HAProxy, nginx and Envoy
-          /has no server available|no (?:live|healthy) upstream|502 Bad Gateway/,
+          /has no server available|no (?:live|healthy) upstream|Bad Gateway|Gateway Time-?out/,
           // The API server’s own checks (/healthz, /readyz)
           /\[-\]etcd(?:-readiness)? failed/,
           /dial tcp \S{1,120}: (?:connect|getsockopt): c[a-z ]{0,12}\W{0,3}$/,
@@ -158,8 +158,8 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
       ),
     ],
     isVague: true,
-    candidates: ['member-down', ...HANDSHAKE_CAUSES, 'peer-unreachable', 'silent-port'],
-    rareCauses: [...CERTIFICATE_CAUSES, 'proxy-without-http2'],
+    candidates: ['member-down', ...HANDSHAKE_CAUSES, 'peer-unreachable', 'silent-port', 'proxy-without-http2'],
+    rareCauses: CERTIFICATE_CAUSES,
     decide: [
       t`Check the surrounding lines: in Java the last "Caused by", in Python the first exception; with a gRPC library set GRPC_VERBOSITY=debug. jetcd reports only a timeout unless it has waitForReady(false).`,
       t`Run etcdctl endpoint status with the same endpoint, CA, certificate and key: it shows the reason where these clients do not.`,
@@ -207,6 +207,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
           'found no certificates in input stream',
           /PEM_NO_START_LINE|PEM routines:\S{0,40}no.start.line/,
           '[SSL] PEM lib',
+          'DECODER routines::unsupported',
           'Invalid cert chain file',
           'Failed to create security handshaker',
         ]),

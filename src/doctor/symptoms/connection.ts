@@ -161,7 +161,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     meaning: t`The other end closed the connection in the middle of the TLS handshake, without an alert.`,
     lineRules: [
       statesInLine(
-        /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|curl: \(35\) (?!.{0,200}alert).{0,120}(?:SYSCALL|reset|unexpected eof|EOF)|unexpected.eof.while.reading|peer closed connection in SSL handshake|closed while performing TLS negotiation|Handshake read failed|TLS connection was non-properly terminated|SSL_ERROR_SYSCALL|ECONNRESET|Client network socket disconnected/i,
+        /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|curl: \(35\) (?!.{0,200}alert).{0,120}(?:SYSCALL|reset|unexpected eof|EOF)|unexpected.eof.while.reading|peer closed connection in SSL handshake|closed while performing TLS negotiation|Handshake read failed|tls handshake eof|(?:GnuTLS|handshake\(\) failed): The TLS connection was non-properly|SSL_ERROR_SYSCALL|ECONNRESET|Client network socket disconnected/i,
         {
           when: (line, _match, lines) => line.side !== 'acceptor' && !betweenPeers(line) && !isFromGateway(line, lines),
         },
