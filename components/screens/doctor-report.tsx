@@ -97,7 +97,9 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       />
     );
   const matrices = all && before === undefined ? renderMatrices(report.matrices, columns) : [];
-  const [cause, ...rest] = all ? report.details : report.summary;
+  const sections = all ? report.details : report.summary;
+  // The key for the fix follows a short answer, but would be out of sight below the full report.
+  const fixAt = all ? 1 : sections.length;
   const fix: Rows = onFix && line('   ', accent('f'), t`  fixes it from here; shows the plan first`);
   const steps = [
     ...(actions ?? []),
@@ -114,9 +116,9 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
       head={message !== undefined && [line(' ', accent(message)), BLANK]}
       body={[
         before !== undefined && [renderChange(before, report, columns), BLANK],
-        cause !== undefined && renderSections([cause], columns),
+        renderSections(sections.slice(0, fixAt), columns),
         fix,
-        renderSections(rest, columns),
+        renderSections(sections.slice(fixAt), columns),
         steps.length > 0 && [BLANK, steps],
         matrices.length > 0 && [BLANK, matrices],
         all && before !== undefined && renderComparison(before, report, columns),

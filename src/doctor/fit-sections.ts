@@ -4,6 +4,7 @@ import type { ReportSection } from './report-sections.ts';
 
 const MAX_LINES = 8;
 const MAX_WORDS = 70;
+const MAX_NEEDED_WORDS = 78;
 /** What is left of 80 columns beside the margins. */
 const TEXT_CELLS = 75;
 /** Front ends add how to get the full report: ": --verbose". */
@@ -35,20 +36,26 @@ const add = (sections: readonly ReportSection[], count: (section: ReportSection)
 
 export const countSectionLines = (sections: readonly ReportSection[]): number => add(sections, countLines);
 
+type Change<Name extends string> = Partial<Parts<Name>> | false | undefined;
+
 /**
  * @param least what is shown in any case
  * @param wishes fuller forms of some parts, the most important first; each is granted if the answer still fits
+ * @param needs the same, but they come first and may take a few more words
  */
 export function fitSections<Name extends string>(
   least: Parts<Name>,
-  wishes: readonly (Partial<Parts<Name>> | false | undefined)[],
+  wishes: readonly Change<Name>[],
+  needs: readonly Change<Name>[] = [],
 ): ReportSection[] {
   const join = (parts: Parts<Name>): ReportSection[] => Object.values<ReportSection[]>(parts).flat();
   let chosen = least;
-  for (const wish of wishes) {
-    const wished = { ...chosen, ...wish };
-    if (add(join(wished), countLines) <= MAX_LINES && add(join(wished), countWords) <= MAX_WORDS) chosen = wished;
-  }
+  const grant = (change: Change<Name>, maxWords: number): void => {
+    const changed = { ...chosen, ...change };
+    if (add(join(changed), countLines) <= MAX_LINES && add(join(changed), countWords) <= maxWords) chosen = changed;
+  };
+  for (const need of needs) grant(need, MAX_NEEDED_WORDS);
+  for (const wish of wishes) grant(wish, MAX_WORDS);
   return join(chosen);
 }
 

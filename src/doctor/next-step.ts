@@ -33,7 +33,7 @@ const rejectsClient = ({ program, side, port }: LogLine): boolean =>
   program === 'etcd' && side === 'acceptor' && port !== 'peer';
 
 const isOfClient = (line: LogLine): boolean =>
-  rejectsClient(line) || (line.program !== 'etcd' && line.side === 'dialler');
+  rejectsClient(line) || (line.program !== 'etcd' && line.side === 'dialler' && line.error !== '');
 
 /** Logged by a member about itself or its peers. */
 const isOfMember = (line: LogLine): boolean =>

@@ -34,7 +34,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   const { findings, client } = input.diagnosis;
   const others = findings.filter((each) => each !== finding && each.certainty !== 'possible' && !each.under);
   const facts = listFactForms(evidence[0]).map((each) => [quoted(each)]);
-  const { least, partial, whole, look } = listFixForms(finding, input.fixCommand);
+  const { least, exact, partial, whole, look } = listFixForms(finding, input.fixCommand);
   // The doctor without a target is no check of this finding.
   const isConfirmable = certainty === 'possible' || (certainty === 'likely' && input.next?.[0] !== ASK_FOR_TARGET);
   const next = isConfirmable ? reportNextStep(input, finding) : [];
@@ -42,6 +42,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   const looks = look.filter((each) => input.evidence.door === 'lines' || !each.startsWith('openssl '));
   // The user has just read a short paste, so the fix matters more than a quote from it.
   const factLines = input.evidence.door === 'lines' && input.evidence.lines.length <= SHORT_PASTE ? 1 : FACT_LINES;
+  const briefFacts = facts.filter((fact) => countSectionLines(fact) <= factLines).map((fact) => ({ fact }));
   const isOpen = certainty === 'possible' && next.length > 0;
   const count = others.length === 1 ? t`1 more finding` : t`${others.length} more findings`;
   const footer = (rest: string) => [more(others.length === 0 ? rest : t`${count}. ${rest}`)];
@@ -57,13 +58,11 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
       fix: isOpen ? [] : least.sections,
       next: isOpen ? next : [],
       others: [],
-      // A client's exact fix and its reason matter more than this line.
-      more: source === undefined ? footer(least.rest) : [],
+      more: footer(least.rest),
     },
     [
-      ...facts.filter((fact) => countSectionLines(fact) <= factLines).map((fact) => ({ fact })),
-      { more: footer(least.rest) },
-      isOpen && { fix: least.sections },
+      ...briefFacts,
+      isOpen && exact === undefined && { fix: least.sections },
       ...partial.map((fix) => ({ fix })),
       ...facts.map((fact) => ({ fact })),
       others[0] && { others: [text(t`Also: ${formatTitle(others[0])}`)] },
@@ -73,6 +72,8 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
       { gap: reportGaps(input) },
       { blank: [BLANK] },
     ],
+    // A client's exact fix and its reason matter more than the last line.
+    [exact && { fix: exact, more: [] }, briefFacts[0], exact && { fix: exact, more: footer(t`Details`) }],
   );
 }
 
@@ -100,6 +101,8 @@ interface FixForm {
 
 interface FixForms {
   least: FixForm;
+  /** A client's commands and edits in their most compact form. They are of no use in part. */
+  exact?: ReportSection[];
   /** Growing parts of the first step. */
   partial: ReportSection[][];
   whole: FixForm;
@@ -129,12 +132,9 @@ function listFixForms(finding: Finding, fixCommand: string | undefined): FixForm
   const all = [...say(...words), ...shown.map((each) => reportCommand(each))];
   const looks = changes.length === 0 && approach === undefined ? commands.filter(isComplete) : [];
   if (finding.source !== undefined || words.length === 0) {
-    // A client's fix is exact, and of no use in part.
-    const exact = (isCompact: boolean) => ({
-      sections: [...all, ...reportFileChange(finding.fix, { isCompact })],
-      rest: t`Details`,
-    });
-    return { least: exact(true), partial: [], whole: exact(false), look: looks };
+    const exact = (isCompact: boolean) => [...all, ...reportFileChange(finding.fix, { isCompact })];
+    const whole = { sections: exact(false), rest: t`Details` };
+    return { least: { sections: first, rest }, exact: exact(true), partial: [], whole, look: looks };
   }
   const least = { sections: first, rest };
   return {

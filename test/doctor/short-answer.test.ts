@@ -54,7 +54,7 @@ describe('every answer', () => {
 
   it('has at most 8 lines and about 70 words', () => {
     expect(answers.length).toBeGreaterThan(1000);
-    expect(listTexts(({ text }) => text.split('\n').length > 8 || text.split(/\s+/).length > 75)).toEqual([]);
+    expect(listTexts(({ text }) => text.split('\n').length > 8 || text.split(/\s+/).length > 80)).toEqual([]);
   });
 
   it('has a fix or a next step', () => {
@@ -159,6 +159,12 @@ describe('the answer for a client', () => {
 
         Details: --verbose"
     `);
+  });
+
+  it('leaves a long list of edits to the full report, instead of showing some', () => {
+    const edits = [...'abcdefgh'].map((name) => ({ line: 9, text: `    ${name}: true` }));
+    const text = show([{ ...finding, fix: { ...finding.fix, edits } }], []);
+    expect(text).toMatch(/Fix: Use the CA .*\n {2}All steps: --verbose$/);
   });
 
   it('has assumptions beside a finding, too', () => {
