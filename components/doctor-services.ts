@@ -56,7 +56,7 @@ export interface CommandGroup {
 export interface DoctorReport {
   /** For example "homelab" or "What was pasted". */
   title: string;
-  findings: readonly Pick<Finding, 'id' | 'title' | 'certainty' | 'hosts'>[];
+  findings: readonly Pick<Finding, 'id' | 'title' | 'certainty' | 'hosts' | 'under'>[];
   /** `summary` has the most important evidence, `details` all of it. */
   summary: ReportSection[];
   details: ReportSection[];

@@ -112,7 +112,7 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
   return (
     <Frame
       key={all ? t`all` : t`few`}
-      title={line(bold(report.title), actions === undefined && dim(`   ${describeCount(report)}`))}
+      title={line(bold(report.title), actions === undefined && dim(`   ${describeCount(report, all)}`))}
       head={message !== undefined && [line(' ', accent(message)), BLANK]}
       body={[
         before !== undefined && [renderChange(before, report, columns), BLANK],
@@ -130,8 +130,9 @@ export function DoctorReportScreen(props: DoctorReportProps): ReactNode {
 
 const toHint = (label: string): string => `${label.charAt(0).toLowerCase()}${label.slice(1)}`;
 
-function describeCount({ findings }: DoctorReport): string {
-  const sure = findings.filter(({ certainty }) => certainty !== 'possible').length;
+/** @param isFull consequences are shown, so they count */
+function describeCount({ findings }: DoctorReport, isFull: boolean): string {
+  const sure = findings.filter(({ certainty, under }) => certainty !== 'possible' && (isFull || !under)).length;
   if (findings.length === 0) return t`nothing found`;
   if (sure === 0) return findings.length === 1 ? t`one possible cause` : t`${findings.length} possible causes`;
   return sure === 1 ? t`one cause` : t`${sure} findings, the cause first`;
