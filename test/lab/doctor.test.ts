@@ -40,23 +40,6 @@ describe('doctor on three hosts', () => {
     expect(await tree()).toEqual(before);
   });
 
-  it('issues a client of a saved cluster its own certificate, and installs it on its host', async () => {
-    const host = lab.host(0);
-    expect((await lab.run(['profile', 'import', profile, '--yes'])).code).toBe(0);
-    const endpoint = `https://${lab.host(1).address}:2379`;
-    await host.write('/srv/Corefile', `. {\n  etcd {\n    endpoint ${endpoint}\n  }\n}\n`);
-    const check = ['doctor', '--client', '/srv/Corefile', '--ssh', `pi@${host.address}`];
-    expect((await lab.run(check)).stdout).toContain(`etcd-wizard ${check.join(' ')} --fix`);
-    const fixed = await lab.run([...check, '--fix', '--yes']);
-    const [line, cert, key, ca] =
-      /tls (\S+) (\S+) (\S+)/.exec(fixed.stdout) ?? expect.fail(fixed.stdout + fixed.stderr);
-    expect(await host.sh(`openssl x509 -noout -subject -in ${cert}`)).toMatch(/CN ?= ?coredns/);
-    await host.sh(`etcdctl --endpoints ${endpoint} --cacert ${ca} --cert ${cert} --key ${key} endpoint health`);
-    await host.sh(`sed -i '3a ${line}' /srv/Corefile`);
-    expect((await lab.run(check)).code).toBe(0);
-    expect((await lab.run(['profile', 'delete', 'homelab', '--yes'])).code).toBe(0);
-  });
-
   it('finds nothing in the same cluster by endpoints, certificate files and SSH instead of a profile', async () => {
     const out = join(lab.controller.home, 'bundle');
     const exported = await lab.run(['certs', 'export', profile, '--client', 'root', '--out', out]);
@@ -73,6 +56,24 @@ describe('doctor on three hosts', () => {
     ];
     const { report } = await runDoctor('--endpoints', endpoints, ...files, ...ssh);
     expect(report.findings).toEqual([]);
+  });
+
+  // From here on the members' logs have rejected connections.
+  it('issues a client of a saved cluster its own certificate, and installs it on its host', async () => {
+    const host = lab.host(0);
+    expect((await lab.run(['profile', 'import', profile, '--yes'])).code).toBe(0);
+    const endpoint = `https://${lab.host(1).address}:2379`;
+    await host.write('/srv/Corefile', `. {\n  etcd {\n    endpoint ${endpoint}\n  }\n}\n`);
+    const check = ['doctor', '--client', '/srv/Corefile', '--ssh', `pi@${host.address}`];
+    expect((await lab.run(check)).stdout).toContain(`etcd-wizard ${check.join(' ')} --fix`);
+    const fixed = await lab.run([...check, '--fix', '--yes']);
+    const [line, cert, key, ca] =
+      /tls (\S+) (\S+) (\S+)/.exec(fixed.stdout) ?? expect.fail(fixed.stdout + fixed.stderr);
+    expect(await host.sh(`openssl x509 -noout -subject -in ${cert}`)).toMatch(/CN ?= ?coredns/);
+    await host.sh(`etcdctl --endpoints ${endpoint} --cacert ${ca} --cert ${cert} --key ${key} endpoint health`);
+    await host.sh(`sed -i '3a ${line}' /srv/Corefile`);
+    expect((await lab.run(check)).code).toBe(0);
+    expect((await lab.run(['profile', 'delete', 'homelab', '--yes'])).code).toBe(0);
   });
 
   describe('--watch', () => {
