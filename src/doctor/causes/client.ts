@@ -14,7 +14,7 @@ import {
   detectSeparateStores,
 } from '../rules/client-apis.ts';
 import { ENDED_WATCH, OLD_PORT } from '../rules/client-messages.ts';
-import { CERTIFICATE_REQUIRED, mayWithholdCertificate } from '../rules/client-tls-settings.ts';
+import { CERTIFICATE_REQUIRED, mayWithholdCertificate, NONE_PROVIDED } from '../rules/client-tls-settings.ts';
 import {
   CLIENT,
   findMember,
@@ -151,7 +151,12 @@ const OWN_CAUSES = inFamily('client', [
       'routine-warnings': t`If etcd’s log has "EOF", the client closed the connection before the handshake.`,
     },
     lineRules: [
-      states(/tls: client didn't provide a certificate/, { blames: 'other' }),
+      states(NONE_PROVIDED, {
+        blames: 'other',
+        when: ifText(mayWithholdCertificate),
+        title: t`The client sends no certificate: it has none, or withholds one from another CA`,
+      }),
+      states(NONE_PROVIDED, { blames: 'other' }),
       states(CERTIFICATE_REQUIRED, { when: ifText((lines) => !mayWithholdCertificate(lines)) }),
       // What the client was given is above its error.
       likelyInLine(

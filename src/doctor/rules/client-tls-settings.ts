@@ -10,7 +10,7 @@ import type { Observation } from '../types.ts';
 import type { Rule } from './frame.ts';
 
 export const CERTIFICATE_REQUIRED = /remote error: tls: certificate required/;
-const NONE_PROVIDED = /tls: client didn't provide a certificate/;
+export const NONE_PROVIDED = /tls: client didn't provide a certificate/;
 
 /** Java, GnuTLS and Go's default send a certificate only if it is from a CA that the server asks for. */
 const WITHHOLDING: readonly (string | undefined)[] = ['coredns', 'jetcd', 'wget'];
