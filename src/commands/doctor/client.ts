@@ -12,12 +12,12 @@ import { CATALOGUE } from '../../doctor/catalogue.ts';
 import { THIS_COMPUTER } from '../../doctor/checks.ts';
 import { diagnoseClient } from '../../doctor/client/diagnose-client.ts';
 import type { ClientTest, SavedTarget } from '../../doctor/client/evidence.ts';
-import { readClientText } from '../../doctor/client/read/index.ts';
 import type { ClientConfig } from '../../doctor/client/types.ts';
 import { EMPTY_EVIDENCE } from '../../doctor/diagnose-symptom.ts';
 import type { ClientHost } from '../../doctor/gather/client-check/host.ts';
 import { testClient } from '../../doctor/gather/client-check/index.ts';
 import { createLocalHost } from '../../doctor/gather/client-check/local-host.ts';
+import { readClient } from '../../doctor/gather/client-check/read-client.ts';
 import { HostScripts, openRemoteHost } from '../../doctor/gather/client-check/remote-host.ts';
 import { listMembers } from '../../etcd/members.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -83,7 +83,7 @@ async function inspectOn(
 ): Promise<ClientInspection> {
   // The variables of this computer say nothing about another host.
   const environment = host.name === undefined ? io.environment : {};
-  const { configs, problem } = readClientText(text, { fileName: file, environment });
+  const { configs, problem } = await readClient(host, text, { fileName: file, environment });
   const place = cleanLine(file ?? t`the given text`);
   if (problem !== undefined)
     throw new WizardError('bad-input', t`Line ${problem.line} of ${place} cannot be used.`, { why: problem.message });

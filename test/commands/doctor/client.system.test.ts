@@ -1,5 +1,9 @@
 /** `doctor --client` against a real etcd, on this computer and through a real sshd. test/doctor/clients has the real clients. */
+
+import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openRemoteHost } from '../../../src/doctor/gather/client-check/remote-host.ts';
@@ -94,6 +98,16 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
       expect((await run(applyEdits(text, findings[0]?.fix.edits ?? []))).findings).toEqual([]);
     });
 
+    it('takes the roles of an unknown program’s files from their content', async () => {
+      const files = ['client-key.pem', 'client.pem', 'ca.pem'].map((name, index) => {
+        copyFileSync(own(name), join(world.folder, `${index}.pem`));
+        return join(world.folder, `${index}.pem`);
+      });
+      const { code, client } = await run(JSON.stringify({ store: { url: cluster.member('m1').clientUrl, files } }));
+      expect(code).toBe(0);
+      expect(client?.assumptions).toContain('Assumed that 2.pem (line 1) is the CA file.');
+    });
+
     it('puts a fault of the client before a member that is down', async () => {
       const endpoints = `https://127.0.0.1:1,${cluster.member('m1').clientUrl}`;
       const { findings } = await run(etcdctl({ endpoints, cacert: other('ca.pem') }));
@@ -114,6 +128,30 @@ describe.skipIf(binaries === undefined || MISSING !== undefined)('doctor --clien
     const text = patroni(moved);
     expect((await check(text)).findings).toMatchObject([{ id: 'member-down', hosts: ['127.0.0.1:1'] }]);
     expect((await check(`${text}  use_proxies: true\n`)).findings).toEqual([]);
+  });
+
+  it('tells APISIX, which ignores IP SANs, to use a name', async () => {
+    const tls = `{ cert: ${own('client.pem')}, key: ${own('client-key.pem')} }`;
+    const text = `apisix:\n  ssl:\n    ssl_trusted_certificate: ${own('ca.pem')}\ndeployment:\n  etcd:\n    host: ["${cluster.member('m1').clientUrl}"]\n    tls: ${tls}\n`;
+    const { findings } = await check(text);
+    expect(findings).toMatchObject([{ id: 'server-san-missing', title: 'APISIX cannot verify an IP address' }]);
+    expect((await check(applyEdits(text, findings[0]?.fix.edits ?? []))).findings).toEqual([]);
+  });
+
+  it('blames this clock for a certificate that is valid by the clock of a fake server', async () => {
+    const { certificatePem, keyPem } = await cluster.authority.issue(
+      { role: 'server', ipAddresses: ['127.0.0.1'] },
+      -30,
+    );
+    const date = new Date(Date.now() + 31 * 86_400_000).toUTCString();
+    const server = createServer({ cert: certificatePem, key: keyPem }, (_, response) =>
+      response.setHeader('date', date).end(),
+    );
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    const { findings } = await check(`curl --cacert ${own('ca.pem')} https://127.0.0.1:${port}/health`);
+    expect(findings).toMatchObject([{ id: 'clock-wrong' }]);
   });
 
   it('reads a command line from standard input, and shows no password', async () => {

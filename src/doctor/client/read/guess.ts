@@ -56,7 +56,7 @@ function listRelated(literals: Literal[], endpoint: Literal, isCode: boolean): L
   );
 }
 
-function assignFiles(related: Literal[]): Map<FileRole, Literal> {
+function assignFiles(source: Source, related: Literal[]): Map<FileRole, Literal> {
   const files = related.filter(
     ({ text, name, isOpaque }) =>
       !ADDRESS.test(text) &&
@@ -76,7 +76,7 @@ function assignFiles(related: Literal[]): Map<FileRole, Literal> {
     else if (!roles.has(role)) roles.set(role, file);
   }
   for (const file of unnamed) {
-    const role = byFileName(file);
+    const role = (file.isOpaque ? undefined : source.findRole?.(file.text)) ?? byFileName(file);
     if (role !== undefined && !roles.has(role)) roles.set(role, file);
   }
   return roles;
@@ -147,7 +147,7 @@ export const guessed =
       (each) => /\b(?:ssl|tls)(?: enabled?)?$/.test(describe(each)) && /^(?:true|false)$/i.test(each.text),
     );
     const isOff = toggle?.text.toLowerCase() === 'false';
-    const files = isOff ? new Map<FileRole, Literal>() : assignFiles(related);
+    const files = isOff ? new Map<FileRole, Literal>() : assignFiles(source, related);
     const addressRole =
       ADDRESS.test(first.text) || (!related.some(({ name }) => /scheme|protocol/i.test(name)) && !library?.call)
         ? 'urls'

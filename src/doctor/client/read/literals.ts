@@ -12,8 +12,10 @@ export interface Literal extends Field {
 
 /** A comment, a string that is not a list of flags, a brace, the start of a YAML block, or a bare word. */
 const TOKEN =
-  /(?<!\S)(?:#|\/\/|;|\/?\*\s).*|(["'`])(?!-\w|--\w)((?:(?!\1| --?\w).){0,999})\1|(?<!\$)\{|\}|\|[-+]?$|(?:\w{1,9}:\/\/)?(?:\[[\da-f]{0,4}:[\da-f]{0,4}:[\da-f:]{0,40}\]|\$\{\w{1,99}\}|[\w@%+$~./\\-]|:(?=[^\s@]{0,99}@|\d|\\)){1,999}/gim;
+  /(?<!\S)(?:#|\/\/|;|\/?\*\s).*|(["'`])(?!-\w|--\w)((?:(?!\1| --?\w).){0,999})\1|(?<!\$)\{|\}|\|[-+]?$|(?:[\w+]{1,12}:\/\/)?(?:\[[\da-f]{0,4}:[\da-f]{0,4}:[\da-f:]{0,40}\]|\$\{\w{1,99}\}|[\w@%+$~./\\-]|:(?=[^\s@]{0,99}@|\d|\\)){1,999}/gim;
 export const ADDRESS = /^(?:https?:\/\/\S|(?:\[[\da-f:]+\]|[\w.-]+):\d{2,5}(?:$|[,;]))/i;
+/** Some programs name the back end in the URL: etcd://kv1:2379, etcd3+https://kv1:2379. */
+const BACKEND = /^etcd\w{0,2}(?:\+(?=https?:)|:\/\/)/;
 export const CERTIFICATE_FILE = /\.(?:pem|crt|cer|cert|key|pk8|p8)$/i;
 export const PATH = /^(?:\.{0,2}|~|\$\{?\w+\}?)\/[\w.-]+\/[\w./ -]+$/;
 /** Calls that take the certificate and then the key. */
@@ -45,7 +47,8 @@ function scanLine({ source, literals, outer, inherited }: Scanner, row: string, 
   const head: string[] = [];
   const braces: string[] = [];
   let [names, name, start, pair] = [[] as string[], inherited, -1, ''];
-  for (const { 0: token, 1: mark, 2: text = token, index } of row.matchAll(TOKEN)) {
+  for (const { 0: token, 1: mark, 2: written = token, index } of row.matchAll(TOKEN)) {
+    const text = written.replace(BACKEND, '');
     if (mark === undefined && /^(?:#|\/\/|;|\/?\*\s)/.test(token)) break;
     if (token === '{' && braces.length < 9) braces.push(name);
     if (token === '}') braces.pop();
@@ -68,7 +71,9 @@ function scanLine({ source, literals, outer, inherited }: Scanner, row: string, 
         start >= 0 && /^["']?[\w.-]+["']?[\s:=]*$/.test(source.text.slice(start, Math.min(at, start + 200)));
       const isOpaque =
         isPem || /(?<!\$)\{/.test(text) || /[\w)] *[+/] *$|(?:join|resolve|File|get)\([^()]+, *$/i.test(before);
-      const values = [{ start: at, end, text, write: (next: string) => quoteLike(mark, next) }];
+      const values = [
+        { start: at, end, text, write: (next: string) => quoteLike(mark, (BACKEND.exec(written)?.[0] ?? '') + next) },
+      ];
       const scope = splitName([...outer, ...braces].join(' '));
       if (!SECRET.test(name))
         literals.push({ key: '', name, start: isNear ? start : at, end, values, text, scope, isOpaque });

@@ -13,7 +13,7 @@ export const splitName = (name: string): string =>
 const ROLES: [FileRole, RegExp][] = [
   [
     'ca',
-    /\b(?:(?:etcd|tls|ssl|root)?ca(?:certs?|certificate|file|path|crt)?|trust\w*|^verify$|root (?:cert\w*|cas?))\b/,
+    /\b(?:(?:etcd|tls|ssl|root)?ca(?:certs?|certificate|file|path|crt|keys)?|trust\w*|^verify$|root (?:cert\w*|cas?))\b/,
   ],
   ['certificate', /\bchain\b/],
   ['key', /\b(?:etcd|tls|ssl|priv|private|client)?key(?:file|path)?\b/],
@@ -21,4 +21,4 @@ const ROLES: [FileRole, RegExp][] = [
 ];
 
 export const guessRole = (name: string): FileRole | undefined =>
-  ROLES.find(([, pattern]) => pattern.test(splitName(name)))?.[0];
+  ROLES.find(([, pattern]) => pattern.test(splitName(name)) || pattern.test(name.toLowerCase()))?.[0];

@@ -8,6 +8,8 @@ export interface ReadOptions {
   environment?: Record<string, string | undefined> | undefined;
   /** For pasted text: reads only programs of the table, and only connections that clearly go to etcd. */
   knownOnly?: boolean | undefined;
+  /** What a file holds. It is asked for files whose setting does not tell. */
+  findRole?(path: string): FileRole | undefined;
 }
 
 export interface Source extends ReadOptions {

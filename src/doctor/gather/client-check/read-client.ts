@@ -1,0 +1,24 @@
+/** Reads a client's settings, with a look into the files whose role the text leaves open. */
+import { dirname, resolve } from 'node:path/posix';
+import { readClientText } from '../../client/read/index.ts';
+import type { FileRole, ReadOptions } from '../../client/read/source.ts';
+import type { FileEvidence } from '../../evidence.ts';
+import type { ClientHost } from './host.ts';
+
+const MAX_FILES = 20;
+
+function describeRole({ certificates: [first], key }: FileEvidence): FileRole | undefined {
+  if (first !== undefined) return first.isCa ? 'ca' : 'certificate';
+  return key && 'key';
+}
+
+export async function readClient(host: ClientHost, text: string, options: ReadOptions) {
+  const open = new Set<string>();
+  const first = readClientText(text, { ...options, findRole: (path) => void open.add(path) });
+  if (open.size === 0) return first;
+  const folder = options.fileName === undefined ? host.workingFolder : dirname(options.fileName);
+  const paths = [...open].slice(0, MAX_FILES);
+  const files = await host.readFiles(paths.map((path) => resolve(folder, path)));
+  const roles = new Map(files.map((file, index) => [paths[index], describeRole(file)]));
+  return readClientText(text, { ...options, findRole: (path) => roles.get(path) });
+}
