@@ -34,15 +34,11 @@ export function reportWorkingClient(client: ClientSummary, hasGaps: boolean): Re
   ];
 }
 
-/** From the shortest form to the fullest. A skipped check proves nothing, so those come first. */
+/** The checks that could not run: counted, and then named. */
 export function listCheckForms(client: ClientSummary): ReportSection[][] {
   const skipped = listChecks(client, 'skipped');
-  const named = skipped.length === 0 ? [] : [text(t`Skipped: ${skipped.join(', ')}.`)];
-  return [
-    skipped.length === 0 ? [] : [text(t`Skipped: ${formatCount(skipped.length, 'check')}.`)],
-    named,
-    [text(t`Passed: ${listChecks(client, 'passed').join(', ')}.`), ...named],
-  ];
+  if (skipped.length === 0) return [];
+  return [formatCount(skipped.length, 'check'), skipped.join(', ')].map((which) => [text(t`Skipped: ${which}.`)]);
 }
 
 const CHECK_MARKS = { passed: '✓', failed: '✗', skipped: '·' };

@@ -153,7 +153,6 @@ describe('the answer for a client', () => {
     expect(show([], ASSUMED)).toMatchInlineSnapshot(`
       "✓ Patroni’s settings work: 1 check passed.
         Tested https://10.0.11.1:2379 from db1.
-        Passed: Files are readable.
         Skipped: A request succeeds.
         Assumed that tls_ca (line 4) is the CA file.
 

@@ -142,7 +142,7 @@ async function explainPaste(io: CommandIo, text: string, known: EndpointsTarget)
   return {
     ...report,
     ...((hasSettings || findings.length + unknown.lines.length > 0) && { inspectable }),
-    isAboutClient: isKnown && next.includes(steps.CHECK_CLIENT),
+    isAboutClient: isKnown && next.some((step) => step.includes(' --client ')),
     program: program && { ...program, path: paths?.find((path) => !path.includes('*')) },
     settings: hasSettings ? text : undefined,
   };

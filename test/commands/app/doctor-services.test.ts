@@ -1,5 +1,6 @@
 /** What the doctor's screens get for pasted text, and for the endpoints of a cluster in memory. */
 import { expect, it } from 'vitest';
+import { followPaste } from '../../../components/doctor-guide.ts';
 import type { DoctorReport } from '../../../components/doctor-services.ts';
 import { RememberedSecrets } from '../../../src/ca/remembered-secrets.ts';
 import { createDoctorServices } from '../../../src/commands/app/doctor-services.ts';
@@ -128,4 +129,13 @@ it('has a replay fix what was inspected, unless it renews certificates', async (
   expect(await getFix({ kind: 'replay', fixes })).toEqual({ remediation });
   expect(await getFix({ kind: 'replay', fixes, renew: 'due' })).toEqual({ renew: 'due' });
   expect(await getFix({ kind: 'replay', fixes: pasted })).toEqual({});
+});
+
+it.each([
+  'curl: (60) SSL certificate problem: unable to get local issuer certificate',
+  'ERROR: Failed to get list of machines from https://kv1:2379/v3: unable to get local issuer certificate',
+  'rpc error: transport: authentication handshake failed: x509: certificate signed by unknown authority',
+])('leads from an undecided error to the guide, whether or not it names its program: %s', async (error) => {
+  const services = open();
+  expect(followPaste(services, await services.explain(error))).toMatchObject({ title: 'Looking for clients' });
 });
