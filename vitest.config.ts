@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { cataloguesForVite } from './scripts/languages.mjs';
+import { scriptsForVite } from './scripts/shell-scripts.mjs';
 
 /** Files that run whole clusters one after the other: begun last they would keep one processor waiting. */
 const LONG = /\/faults-\d|peer-tls|commands\/try|doctor\/endpoints|prometheus|pane\.system/;
@@ -19,11 +20,12 @@ class LongestFirst extends BaseSequencer {
 const system = 'test/**/*.system.test.{ts,tsx}';
 
 export default defineConfig({
-  plugins: [cataloguesForVite],
+  plugins: [cataloguesForVite, scriptsForVite],
   test: {
     sequence: { sequencer: LongestFirst },
     projects: [
       {
+        plugins: [scriptsForVite],
         // React's development build takes twice as long to draw a frame, and the bundle has the other one.
         oxc: { jsx: { runtime: 'automatic', development: false } },
         test: {

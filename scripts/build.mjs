@@ -10,6 +10,7 @@ import { build } from 'esbuild';
 import { listCatalogues, readCatalogue } from './languages.mjs';
 import { collectLicenses } from './licenses.mjs';
 import { toFunctions, writeParts } from './parts.mjs';
+import { scriptsForEsbuild } from './shell-scripts.mjs';
 
 const root = new URL('..', import.meta.url);
 const { version } = JSON.parse(await readFile(new URL('package.json', root), 'utf8'));
@@ -128,7 +129,15 @@ const cataloguesApart = {
   },
 };
 
-export const plugins = [stubs, yogaWithoutFetch, inkWithoutTools, quickWidths, quickStyles, cataloguesApart];
+export const plugins = [
+  stubs,
+  yogaWithoutFetch,
+  inkWithoutTools,
+  quickWidths,
+  quickStyles,
+  cataloguesApart,
+  scriptsForEsbuild,
+];
 
 /** It takes a few seconds on most computers. */
 const WARM_UP_MS = 120_000;

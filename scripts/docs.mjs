@@ -3,6 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { stubs } from './build.mjs';
+import { scriptsForEsbuild } from './shell-scripts.mjs';
 
 const root = new URL('..', import.meta.url);
 
@@ -31,7 +32,7 @@ async function load(module) {
     entryPoints: [fileURLToPath(new URL(module, root))],
     bundle: true,
     write: false,
-    plugins: [stubs],
+    plugins: [stubs, scriptsForEsbuild],
     // The documentation is English.
     loader: { '.po': 'empty' },
     platform: 'node',

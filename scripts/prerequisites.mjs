@@ -11,6 +11,7 @@ export const PACKAGES = {
   opendoas: ['doas'],
   openssl: ['openssl'],
   tmux: ['tmux'],
+  shellcheck: ['shellcheck'],
   busybox: ['busybox'],
   zsh: ['zsh'],
   fish: ['fish'],

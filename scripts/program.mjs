@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { scriptsForEsbuild } from './shell-scripts.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -22,6 +23,7 @@ export async function bundleProgram(source) {
     outfile,
     bundle: true,
     packages: 'external',
+    plugins: [scriptsForEsbuild],
     // A program that runs commands in its own process does so in English.
     loader: { '.po': 'empty' },
     platform: 'node',

@@ -1,5 +1,6 @@
 // Runs the `setup` function of a vitest global setup file by itself, while there still is a network.
 import { fileURLToPath } from 'node:url';
+import { scriptsForEsbuild } from '../shell-scripts.mjs';
 
 const root = new URL('../../', import.meta.url);
 
@@ -14,6 +15,7 @@ export async function prepare(file) {
     outfile: fileURLToPath(outfile),
     bundle: true,
     packages: 'external',
+    plugins: [scriptsForEsbuild],
     platform: 'node',
     target: 'node20',
     format: 'esm',

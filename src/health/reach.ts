@@ -11,6 +11,7 @@ import { dialDirectly } from '../hosts/dial.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { DialFact } from '../plan/input.ts';
 import type { Dial } from './connect.ts';
+import DIAL_SCRIPT from './dial.sh';
 import { tcpFailure } from './failure.ts';
 
 /** Channels at once on one SSH connection: below OpenSSH's MaxSessions of 10. */
@@ -28,34 +29,6 @@ type Outcome = Pick<DialFact, 'outcome' | 'detail'>;
 
 /** The host answered, even if nothing listens there. */
 const isAnswer = ({ outcome }: Outcome): boolean => outcome === 'open' || outcome === 'refused';
-
-/**
- * Dials from each host with what it has, where its sshd forbids forwarding: bash or nc. Lines `INDEX ADDRESS PORT` on
- * standard input, lines `INDEX OUTCOME` on standard output; all at once, each at most $1 seconds.
- */
-const DIAL_SCRIPT = `LC_ALL=C; export LC_ALL
-limit=$1
-verdict() {
-  case $1 in
-    *refused*) printf '%s\\n' "$2 refused" ;;
-    *nreachable*|*"No route"*) printf '%s\\n' "$2 unreachable" ;;
-    *"not known"*|*"esolution"*|*"bad address"*) printf '%s\\n' "$2 unresolved" ;;
-    *) printf '%s\\n' "$2 $3" ;;
-  esac
-}
-dial() {
-  if command -v bash >/dev/null 2>&1 && command -v timeout >/dev/null 2>&1; then
-    said=$(timeout "$limit" bash -c 'exec 3<>"/dev/tcp/$1/$2"' bash "$2" "$3" 2>&1); code=$?
-    if [ $code = 0 ]; then printf '%s\\n' "$1 open"; elif [ $code = 124 ] || [ $code = 143 ]; then printf '%s\\n' "$1 timeout"; else verdict "$said" "$1" unchecked; fi
-  elif command -v nc >/dev/null 2>&1; then
-    said=$(nc -z -v -w "$limit" "$2" "$3" </dev/null 2>&1); code=$?
-    if [ $code = 0 ]; then printf '%s\\n' "$1 open"; else case $said in *ption*|*sage*) printf '%s\\n' "$1 unchecked" ;; *) verdict "$said" "$1" timeout ;; esac; fi
-  else
-    printf '%s\\n' "$1 unchecked"
-  fi
-}
-while read -r index address port; do dial "$index" "$address" "$port" & done
-wait`;
 
 /**
  * @param options.timeoutMs for each dial

@@ -4,7 +4,8 @@ import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import { buildBundleStream, getUnpackFolder } from './bundle-stream.ts';
-import { BOOT, scriptThenInput } from './scripts/boot.ts';
+import BOOT from './scripts/boot.sh';
+import { scriptThenInput } from './scripts/boot.ts';
 import { PUT_SCRIPT } from './scripts/put.ts';
 import type { FileBundle, Transport } from './transport.ts';
 

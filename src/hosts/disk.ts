@@ -2,8 +2,9 @@
 
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
-import { BOOT, scriptThenInput } from './scripts/boot.ts';
-import { DISK_SCRIPT } from './scripts/disk.ts';
+import BOOT from './scripts/boot.sh';
+import { scriptThenInput } from './scripts/boot.ts';
+import DISK_SCRIPT from './scripts/disk.sh';
 import type { Transport } from './transport.ts';
 
 export interface FsyncTimes {

@@ -6,8 +6,10 @@ import { t } from '../base/language.ts';
 import { type FactRecord, parseClock, parseFactReport } from './facts-lines.ts';
 import { parseFacts } from './facts-parse.ts';
 import { prepareTls } from './prepare.ts';
-import { BOOT, scriptThenInput } from './scripts/boot.ts';
-import { FACTS_AS_ROOT_SCRIPT, FACTS_SCRIPT } from './scripts/facts.ts';
+import BOOT from './scripts/boot.sh';
+import { scriptThenInput } from './scripts/boot.ts';
+import { FACTS_SCRIPT } from './scripts/facts.ts';
+import FACTS_AS_ROOT_SCRIPT from './scripts/facts-as-root.sh';
 import { withFixedPath } from './scripts/path.ts';
 import type { ExecResult, Transport } from './transport.ts';
 

@@ -5,8 +5,10 @@ import { cleanLine } from '../base/clean.ts';
 import { WizardError } from '../base/errors.ts';
 import { formatDuration } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { BOOT, scriptThenInput } from './scripts/boot.ts';
-import { KEEP_LOCK, LOCK_LOST, LOCK_PATH, LOCK_SCRIPT } from './scripts/lock.ts';
+import BOOT from './scripts/boot.sh';
+import { scriptThenInput } from './scripts/boot.ts';
+import LOCK_SCRIPT from './scripts/lock.sh';
+import { KEEP_LOCK, LOCK_LOST, LOCK_PATH } from './scripts/lock.ts';
 import type { Transport } from './transport.ts';
 
 export interface LockOptions {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
-import { LOGIN_KEY_SCRIPT } from './scripts/login-key.ts';
+import LOGIN_KEY_SCRIPT from './scripts/login-key.sh';
 import type { Transport } from './transport.ts';
 
 /** ssh tries these without any configuration. */

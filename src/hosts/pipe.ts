@@ -1,7 +1,7 @@
 /** A command on a host as a stream, like a socket. */
 import { Duplex, PassThrough } from 'node:stream';
 import { classifyDialFailure } from './dial.ts';
-import { TCP_PIPE_SCRIPT } from './scripts/client.ts';
+import TCP_PIPE_SCRIPT from './scripts/tcp-pipe.sh';
 import { DialError, type ExecOptions, type Transport } from './transport.ts';
 
 export interface Pipe {

@@ -3,8 +3,10 @@
 import { cleanLine } from '../base/clean.ts';
 import { WizardError } from '../base/errors.ts';
 import type { Privilege } from '../base/facts.ts';
+import { fillScript } from '../base/fill-script.ts';
 import { t } from '../base/language.ts';
 import { quote, quoteAll } from '../base/quote.ts';
+import probeTemplate from './probe-privilege.sh';
 import { withFixedPath } from './scripts/path.ts';
 import { getRootAccessCommand } from './service-commands.ts';
 
@@ -33,22 +35,7 @@ const MARK = 'etcd-wizard-privilege:';
  * Prints the privilege that needs no password, else the error, on one marked line (a login script may print before it). Tests `sh -c :`,
  * not `true`, since a sudoers file may allow only certain commands.
  */
-export const PROBE_SCRIPT = `answer() { printf '${MARK} %s %s\\n' "$1" "$(printf %s "$2" | tr '\\n' ' ')"; exit 0; }
-[ "$(id -u)" = 0 ] && answer root
-LC_ALL=C; export LC_ALL
-how=none
-# Without sudo and doas, reports the package manager that could install one.
-said=apt
-for manager in dnf apk; do command -v $manager >/dev/null 2>&1 && said=$manager; done
-if command -v doas >/dev/null 2>&1; then
-  how=doas-password
-  said=$(doas -n sh -c : 2>&1 </dev/null) && free=doas
-fi
-if command -v sudo >/dev/null 2>&1; then
-  how=sudo-password
-  said=$(sudo -n -- sh -c : 2>&1 </dev/null) && free=sudo
-fi
-answer "\${free:-$how}" "$said"`;
+export const PROBE_SCRIPT = fillScript(probeTemplate, { MARK });
 
 export interface Account {
   host: string;

@@ -1,10 +1,12 @@
 /** Finds settings of etcd's clients on the members' hosts that name endpoints as they were before a change of members. */
 
 import { cleanLine } from '../base/clean.ts';
+import { fillScript } from '../base/fill-script.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import type { Member } from '../etcd/members.ts';
 import type { Transport } from '../hosts/transport.ts';
+import scriptTemplate from './client-settings.sh';
 
 /** Where programs keep the endpoints of their etcd: apiserver, K3s, RKE2, Patroni, Prometheus, Calico, shells. */
 const FILES =
@@ -87,9 +89,7 @@ const PROGRAMS: readonly ClientProgram[] = [
 ];
 
 /** Prints `FILE:ENDPOINT` for the given endpoints, and nothing else of a file: some have passwords. */
-const SCRIPT = `for file in ${FILES}; do
-  [ ! -f "$file" ] || printf '%s\\n' "$@" | grep -HowFf - "$file"
-done 2>/dev/null | sort -u`;
+const SCRIPT = fillScript(scriptTemplate, { FILES });
 
 /** `https://10.0.11.1:2379` as such files also have it, without scheme. */
 const withoutScheme = (url: string): string => url.replace(/^https?:\/\//, '');

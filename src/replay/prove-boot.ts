@@ -4,21 +4,11 @@ import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { forEachHost } from '../base/parallel.ts';
 import { getLayout } from '../etcd/layout.ts';
-import { STARTS_AT_BOOT } from '../hosts/scripts/starts-at-boot.ts';
 import { getServiceCommands, toRootCommands } from '../hosts/service-commands.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { describeMissingStart, listBootServices } from '../plan/boot.ts';
+import SCRIPT from './check-boot.sh';
 import type { ConvergeOptions } from './options.ts';
-
-/** Prints the names that the next boot does not start. A timer that the plan left out for lack of its secret has a warning there. */
-const SCRIPT = `${STARTS_AT_BOOT}
-for name in "$@"; do
-  case $name in
-    *.timer) unit=$name; [ -e "/etc/systemd/system/$unit" ] || continue ;;
-    *) unit=$name.service ;;
-  esac
-  starts_at_boot "$unit" || printf '%s\\n' "$name"
-done`;
 
 /** Members that run as they were built may have a service of another name. @throws WizardError `proof` */
 export async function verifyBoot(

@@ -2,7 +2,7 @@
 import { formatBytes, formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { MemberHealth } from '../health/types.ts';
-import { FREE_SPACE } from '../hosts/scripts/free-space.ts';
+import FREE_SPACE from '../hosts/scripts/free-space.sh';
 import type { Transport } from '../hosts/transport.ts';
 import { type Findings, note, stop, warn } from '../plan/finding.ts';
 

@@ -14,9 +14,10 @@ import {
   PROGRAM_FOLDER,
   PROGRAMS,
 } from '../../src/etcd/release.ts';
-import { DISK_SCRIPT } from '../../src/hosts/scripts/disk.ts';
-import { PAUSE_MEMBER } from '../../src/hosts/scripts/pause-member.ts';
-import { SEND_SCRIPT, SWITCH_SCRIPT } from '../../src/replay/apply/archive.ts';
+import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
+import PAUSE_MEMBER from '../../src/hosts/scripts/pause-member.sh';
+import { SWITCH_SCRIPT } from '../../src/replay/apply/archive.ts';
+import SEND_SCRIPT from '../../src/replay/apply/archive-send.sh';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import type { Answer, MemoryHost, Request } from '../hosts/memory-host.ts';
 import { HostedHome } from './hosted-home.ts';

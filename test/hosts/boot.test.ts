@@ -2,7 +2,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { BOOT, scriptThenInput } from '../../src/hosts/scripts/boot.ts';
+import BOOT from '../../src/hosts/scripts/boot.sh';
+import { scriptThenInput } from '../../src/hosts/scripts/boot.ts';
 import { prependPath, shells, temporary } from './shells.ts';
 
 const SCRIPT = `printf '<%s>' "$1"\ncat\n# ä: more bytes than characters\nexit 3`;

@@ -5,7 +5,8 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { buildBundleStream, getUnpackFolder } from '../../src/hosts/bundle-stream.ts';
-import { BOOT, scriptThenInput } from '../../src/hosts/scripts/boot.ts';
+import BOOT from '../../src/hosts/scripts/boot.sh';
+import { scriptThenInput } from '../../src/hosts/scripts/boot.ts';
 import { PUT_SCRIPT } from '../../src/hosts/scripts/put.ts';
 import type { FileBundle } from '../../src/hosts/transport.ts';
 import { file, leftovers, put, read, transport, versioned } from './bundles.ts';

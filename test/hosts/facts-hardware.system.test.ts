@@ -4,7 +4,9 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { MEMORY_CGROUP, SD_CARDS, TIME_SERVICE } from '../../src/hosts/scripts/facts-hardware.ts';
+import MEMORY_CGROUP from '../../src/hosts/scripts/memory-cgroup.sh';
+import SD_CARDS from '../../src/hosts/scripts/sd-cards.sh';
+import TIME_SERVICE from '../../src/hosts/scripts/time-service.sh';
 import { must } from '../setup/process.ts';
 
 const BUSYBOX = '/bin/busybox';

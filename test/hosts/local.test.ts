@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { measureFsync } from '../../src/hosts/disk.ts';
 import { buildChildEnvironment, createLocalTransport } from '../../src/hosts/local.ts';
-import { DISK_SCRIPT } from '../../src/hosts/scripts/disk.ts';
+import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
 import { pretendPlatform } from '../setup/platform.ts';
 import { shells, temporary } from './shells.ts';
 

@@ -7,7 +7,7 @@ import ssh2, { type ServerChannel } from 'ssh2';
 import { extract } from 'tar-stream';
 import type { FactRecord } from '../../src/hosts/facts-lines.ts';
 import { PROBE_SCRIPT } from '../../src/hosts/privilege.ts';
-import { LOCK_SCRIPT } from '../../src/hosts/scripts/lock.ts';
+import LOCK_SCRIPT from '../../src/hosts/scripts/lock.sh';
 import { withFixedPath } from '../../src/hosts/scripts/path.ts';
 import { PUT_SCRIPT } from '../../src/hosts/scripts/put.ts';
 import { readPublicKey } from '../../src/pki/private-key.ts';

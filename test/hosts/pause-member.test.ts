@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { PAUSE_MEMBER } from '../../src/hosts/scripts/pause-member.ts';
+import PAUSE_MEMBER from '../../src/hosts/scripts/pause-member.sh';
 import { shells, temporary } from './shells.ts';
 
 describe.skipIf(process.platform !== 'linux').each(shells())('a pause of a member under $name', ({ use }) => {

@@ -1,16 +1,18 @@
 /**
- * Rules for all scripts that run on hosts, mostly as root. Every string in the source counts as a script, so a new one is covered without
- * being listed. What the rules prevent is tried in foreign-accounts.system.test.ts.
+ * Rules for all scripts that run on hosts, mostly as root. Besides the .sh files, every string in the source counts as a script, so
+ * a short one is covered, too. What the rules prevent is tried in foreign-accounts.system.test.ts.
  */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseSync, Visitor } from 'oxc-parser';
 import { expect, it } from 'vitest';
-import { sources } from '../sources.ts';
+import { root, sources } from '../sources.ts';
 
 /** Commands that are only shown to the user, or run on the user's computer. */
 const NOT_FOR_HOSTS =
   /^(components\/|src\/(doctor\/(?!gather\/)|sandbox\/|state\/|commands\/completion\/|hosts\/local\.ts))/;
 
-/** The strings of a file without messages and shell comments. An inserted constant appears as `<NAME>`. */
+/** The strings of a file without its messages. An inserted constant appears as `<NAME>`. */
 function listScripts(path: string, text: string): string[] {
   const found: string[] = [];
   const messages = new Set<number>();
@@ -26,12 +28,19 @@ function listScripts(path: string, text: string): string[] {
       if (!messages.has(start)) found.push(quasis.map(({ value }, at) => value.cooked + (names[at] ?? '')).join(''));
     },
   }).visit(parseSync(path, text).program);
-  return found.map((script) => script.replace(/^\s*# .*$/gm, ''));
+  return found;
 }
 
-const SCRIPTS = sources
+const FILES = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.sh'))
+  .map((name) => ({ path: join('src', name), script: readFileSync(join(root, 'src', name), 'utf8') }));
+
+const SCRIPTS = [
+  ...FILES,
+  ...sources.flatMap(({ path, text }) => listScripts(path, text).map((script) => ({ path, script }))),
+]
   .filter(({ path }) => !NOT_FOR_HOSTS.test(path))
-  .flatMap(({ path, text }) => listScripts(path, text).map((script) => ({ path, script })));
+  .map(({ path, script }) => ({ path, script: script.replace(/^\s*##?(?: .*)?$/gm, '') }));
 
 interface Rule {
   name: string;
@@ -53,7 +62,7 @@ const RULES: Rule[] = [
     bad: ['for kind; do eval "say=\\$say_$kind"; done'],
     good: ['eval "$(etcd-wizard completion bash)"'],
     // The loader of our own scripts.
-    exceptions: ['src/hosts/scripts/boot.ts'],
+    exceptions: ['src/hosts/scripts/boot.sh'],
   },
   {
     // dash's echo turns \n into a line break.
@@ -71,7 +80,7 @@ const RULES: Rule[] = [
     good: ['PATH=/usr/bin:/bin', 'env -i "PATH=$PATH" etcd'],
     exceptions: [
       // `locate` runs nothing.
-      'src/hosts/scripts/path.ts',
+      'src/hosts/scripts/locate.sh',
       // Finds restic on the user's computer.
       'src/operations/copies/read.ts',
     ],
@@ -80,7 +89,7 @@ const RULES: Rule[] = [
     // Transports set it for the scripts that they run. Cron's starters of one command get cron's PATH.
     name: 'set a fixed PATH if they are installed',
     find: (script) =>
-      script.startsWith('#!/bin/sh') && script.split('\n').length > 5 && !/^(<FIXED_PATH>|PATH=\/)/m.test(script)
+      script.startsWith('#!/bin/sh') && script.split('\n').length > 5 && !/^([<@]FIXED_PATH[>@]|PATH=\/)/m.test(script)
         ? ['no PATH']
         : [],
     bad: ['#!/bin/sh\na\nb\nc\nd\ne'],
@@ -92,12 +101,16 @@ const RULES: Rule[] = [
       ...lines((line) => /(>|\b(cd|cp|mv|mkdir|tee|touch) .*|=)"?((\/var)?\/tmp\/|\$\{?TMPDIR)/.test(line))(script),
       ...lines((line) => /\bmktemp\b(?! -d(\)| "?(\$\{\w+:-)?\/run\/))/.test(line))(script),
       // A temporary name in any other folder needs `enter` and `fresh`.
-      ...(/[./]\$\$/.test(script) && !script.includes('<ENTER>') ? ['a temporary name without ENTER'] : []),
+      ...(/[./]\$\$/.test(script) && !/<ENTER>|\/enter\.sh$/m.test(script) ? ['a temporary name without ENTER'] : []),
     ],
     bad: ['cat >/tmp/key', 'mktemp -d "$folder/x.XXXXXX"', 'stage=$folder/.new.$$'],
     good: ['work=$(mktemp -d)', 'work=$(mktemp -d /run/x.XXXXXX)', '<ENTER>enter "$1"; fresh .new.$$'],
     // Copies are staged in the private folder of their secrets; archives below /usr/local, which is on root's PATH anyway.
-    exceptions: ['src/hosts/scripts/copies.ts', 'src/replay/apply/archive.ts', 'src/replay/apply/archive.ts'],
+    exceptions: [
+      'src/hosts/scripts/copies.sh',
+      'src/replay/apply/archive-send.sh',
+      'src/replay/apply/archive-switch.sh',
+    ],
   },
   {
     // An opened file cannot be exchanged for a link. Commands for the user have sudo.
@@ -113,7 +126,11 @@ const RULES: Rule[] = [
     bad: ["stat -c '%d %n' x"],
     good: ["stat -c '%d' x"],
     // Mount points without tabs and line breaks, and files as they were asked for.
-    exceptions: ['src/hosts/scripts/facts-hardware.ts', 'src/hosts/scripts/facts.ts', 'src/hosts/scripts/facts.ts'],
+    exceptions: [
+      'src/hosts/scripts/sd-cards.sh',
+      'src/hosts/scripts/facts-report.sh',
+      'src/hosts/scripts/facts-report.sh',
+    ],
   },
 ];
 

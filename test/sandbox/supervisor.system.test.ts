@@ -5,6 +5,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { scriptsForEsbuild } from '../../scripts/shell-scripts.mjs';
 import { formatEnvironmentLine } from '../../src/etcd/environment-file.ts';
 import { ARGUMENTS_FILE, LOG_FILE, PID_FILE } from '../../src/etcd/layout.ts';
 import { EndpointClient } from '../../src/health/endpoint.ts';
@@ -149,6 +150,7 @@ describe.skipIf(binaries === undefined)('member process of an embedded cluster',
     await build({
       stdin: { contents: script, resolveDir: process.cwd(), loader: 'ts' },
       bundle: true,
+      plugins: [scriptsForEsbuild],
       platform: 'node',
       format: 'esm',
       outfile: file,

@@ -1,5 +1,6 @@
 /** Bundles programs of test/terminal/fixtures, to run them in a terminal. */
 import { build } from 'esbuild';
+import { scriptsForEsbuild } from '../../scripts/shell-scripts.mjs';
 
 export const buildFixtures = (outdir: string, ...names: string[]) =>
   build({
@@ -16,6 +17,7 @@ export const buildFixtures = (outdir: string, ...names: string[]) =>
     define: { 'process.env.NODE_ENV': '"production"', ETCD_WIZARD_VERSION: '"0.0.0"' },
     banner: { js: "import{createRequire as __cr}from'node:module';const require=__cr(import.meta.url);" },
     plugins: [
+      scriptsForEsbuild,
       {
         name: 'stubs',
         setup(builder) {

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, WizardError } from '../../base/errors.ts';
+import { fillScript } from '../../base/fill-script.ts';
 import { t } from '../../base/language.ts';
 import { quotePath } from '../../base/quote.ts';
 import { type ReadFailure, readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
@@ -10,6 +11,7 @@ import type { Transport } from '../../hosts/transport.ts';
 import type { PreflightFinding } from '../../plan/finding.ts';
 import { stop } from '../../plan/finding.ts';
 import { expandHome } from '../../state/paths.ts';
+import readTemplate from './read-files.sh';
 
 export class CaFileError extends Error {
   readonly finding: PreflightFinding;
@@ -113,14 +115,7 @@ async function readLocalFile(file: CaFile, { environment }: ReadOptions): Promis
 }
 
 /** The path arrives as a line of standard input; the exit status tells why the file cannot be read. */
-const READ_SCRIPT = `IFS= read -r path || exit 42
-[ -d "$path" ] && exit 41
-[ -e "$path" ] || exit 42
-[ -f "$path" ] || exit 43
-[ -r "$path" ] || exit 44
-[ "$(wc -c <"$path")" -le ${MAX_BYTES} ] || exit 45
-exec head -c ${MAX_BYTES} -- "$path"
-`;
+const READ_SCRIPT = fillScript(readTemplate, { MAX_BYTES });
 const BY_STATUS: Readonly<Record<number, keyof typeof FAILURES>> = {
   41: 'folder',
   42: 'missing',

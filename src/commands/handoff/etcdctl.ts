@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import type { HostFacts } from '../../base/facts.ts';
+import { fillScript } from '../../base/fill-script.ts';
 import { t } from '../../base/language.ts';
 import { sha256 } from '../../base/sha256.ts';
 import { getLayout, type Layout } from '../../etcd/layout.ts';
@@ -11,8 +12,6 @@ import { listMembers } from '../../etcd/members.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT, renderProfileScript } from '../../handoff/etcdctl.ts';
-import { LOCATE } from '../../hosts/scripts/path.ts';
-import { ROOT_ONLY } from '../../hosts/scripts/programs.ts';
 import type { FileBundle, RemoteFile, Transport } from '../../hosts/transport.ts';
 import { LOGIN_NAME } from '../../profile/names.ts';
 import type { Profile } from '../../profile/schema.ts';
@@ -20,18 +19,12 @@ import { ClusterState } from '../../state/cluster.ts';
 import { reportDeclined } from '../shared/confirm.ts';
 import type { Bundle, HandoffOptions } from './check.ts';
 import { gatherFileFacts, type Install, installOnHosts, isInstalled } from './install.ts';
+import testTemplate from './test-etcdctl.sh';
 
 /** $1: login name. Prints its group; fails for an unknown account. */
 const GROUP_SCRIPT = 'id -gn -- "$1" 2>/dev/null';
 /** $1: login name, empty for root. Exit code 4: etcdctl is not installed; 71: another account can replace it, and its path is printed. */
-const TEST_SCRIPT = `${LOCATE}${ROOT_ONLY}
-etcdctl=$(locate etcdctl) || exit 4
-root_only "$etcdctl" || { printf '%s\\n' "$etcdctl"; exit 71; }
-work='. ${PROFILE_SCRIPT}; "$0" endpoint health 2>&1'
-cd /
-if [ -n "$1" ]; then exec su -s /bin/sh "$1" -c "$work" "$real"; fi
-exec env HOME=/root sh -c "$work" "$real"
-`;
+const TEST_SCRIPT = fillScript(testTemplate, { PROFILE_SCRIPT });
 
 interface Account {
   name: string;

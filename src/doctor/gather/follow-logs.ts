@@ -1,8 +1,9 @@
 /** Follows the log of one member. */
 import { StringDecoder } from 'node:string_decoder';
 import { t } from '../../base/language.ts';
-import { BOOT, scriptThenInput } from '../../hosts/scripts/boot.ts';
-import { FOLLOW_LOGS_SCRIPT } from '../../hosts/scripts/follow-logs.ts';
+import BOOT from '../../hosts/scripts/boot.sh';
+import { scriptThenInput } from '../../hosts/scripts/boot.ts';
+import FOLLOW_LOGS_SCRIPT from '../../hosts/scripts/follow-logs.sh';
 import type { Transport } from '../../hosts/transport.ts';
 import type { LogLine } from '../evidence.ts';
 import { parseLine } from '../log/read.ts';

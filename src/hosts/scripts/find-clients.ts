@@ -2,37 +2,11 @@
  * Prints the configuration files that may belong to clients of etcd, without private keys. Arguments: a pattern for the names of their
  * processes, then globs of their usual files.
  */
-import { SEND_CONFIG } from './client.ts';
-import { MAY_READ, SHELL_HELPERS } from './shell-helpers.ts';
+
+import { fillScript } from '../../base/fill-script.ts';
+import { MAX_CONFIG_BYTES } from './client.ts';
+import findClientsTemplate from './find-clients.sh';
 
 const MAX_FILES = 40;
 
-export const FIND_CLIENTS_SCRIPT = `${SHELL_HELPERS}${MAY_READ}${SEND_CONFIG}
-printf '@etcd-wizard-facts\\n'
-programs=$1 seen= count=0
-shift
-offer() {
-  [ $count -lt ${MAX_FILES} ] && [ -f "$1" ] || return 0
-  real=$(readlink -f "$1")
-  case $seen$NL in *"$NL$real$NL"*) return ;; esac
-  seen=$seen$NL$real
-  head -c 1048576 "$1" 2>/dev/null | grep -qi -e etcd -e 2379 || return 0
-  count=$((count + 1))
-  send_config "$1"
-}
-# The files of running programs come first. Any account can start a process of that name, so it must be able to read the file itself.
-IFS=$NL
-for dir in $(grep -lsxE "$programs" /proc/[0-9]*/comm | head -n 100); do
-  dir=\${dir%/comm}
-  [ ! -e "$dir/root/" ] || [ "$dir/root/" -ef / ] || continue
-  set -f
-  for path in $(tr '=\\000' '\\n\\n' 2>/dev/null <"$dir/cmdline" | grep -E '^/.*(\\.(ya?ml|cfg|conf)|Corefile)$' | head -n 5); do
-    ! may_read "$dir" "$path" || offer "$path"
-  done
-  set +f
-done
-for pattern; do
-  for path in $pattern; do offer "$path"; done
-done
-say end ''
-`;
+export const FIND_CLIENTS_SCRIPT = fillScript(findClientsTemplate, { MAX_CONFIG_BYTES, MAX_FILES });

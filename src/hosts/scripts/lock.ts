@@ -1,3 +1,6 @@
+import { fillScript } from '../../base/fill-script.ts';
+import keepLockTemplate from './keep-lock.sh';
+
 /** /run is emptied by a boot, which also removes locks left by a power cut. */
 export const LOCK_PATH = '/run/etcd-wizard.lock';
 
@@ -8,104 +11,4 @@ export const LOCK_LOST = 75;
  * Goes before each script of a run that holds the lock $1 under the id $2, and ends it if the lock has another id by then. Scripts that first
  * read much input call `keep_lock` again before they change something.
  */
-export const KEEP_LOCK = `keep_lock() { { IFS='\t' read -r lock_held lock_rest <"$lock_path"; } 2>/dev/null; [ "$lock_held" = "$lock_run" ]; }
-lock_path=$1 lock_run=$2 lock_held=; shift 2; keep_lock || exit ${LOCK_LOST}
-`;
-
-/**
- * `last_release LOCK`: prints when a lock was last released there. Locks leave nothing behind, but a release sets the time of the folder
- * `lock` beside them, which hosts have in /run. Prints nothing without that folder, or where `stat` has whole seconds only.
- */
-export const LAST_RELEASE = `
-last_release() {
-  moment=$(stat -c %y "\${1%/*}/lock" 2>/dev/null)
-  case $moment in *.000000000*) ;; *) printf %s "$moment" ;; esac
-}
-`;
-
-/**
- * The lock of a host. Arguments: action, path of the lock, for `take` also the id of an ended run. Standard input: cluster, owner, run id
- * and the seconds after which a lock is stale, a line each. The lock is a file of one line, `RUN TIME CLUSTER OWNER` separated by tabs, by
- * the host's clock. It is written to a temporary file and linked into place: link(2) is atomic, fails if the lock exists, and never leaves
- * an empty one. Only its own run may refresh or release it. A refresh only touches the file, so that a late one cannot recreate a
- * released lock.
- */
-export const LOCK_SCRIPT = `${LAST_RELEASE}
-set -u
-umask 022
-LC_ALL=C; export LC_ALL
-TAB='\t'
-lock=$2
-gone=\${3-}
-read -r cluster
-read -r who
-read -r run
-read -r stale
-own=$lock.$run
-# holder FILE: reads a lock; an invalid one counts as very old.
-holder() {
-  held= taken= theirs= name=
-  { IFS=$TAB read -r held taken theirs name <"$1"; } 2>/dev/null
-  case $taken in '' | *[!0-9]*) since=0 ;; *) since=$(stat -c %Y -- "$1" 2>/dev/null || echo 0) ;; esac
-  age=$((now - since))
-}
-# A time in the future is from before the clock was corrected.
-fresh() { { [ -z "$gone" ] || [ "$held" != "$gone" ]; } && [ "$age" -lt "$stale" ] && [ "$age" -gt "-$stale" ]; }
-tell() { printf '%s\\t%s\\t%s\\t%s\\t%s\\n' "$1" "$age" "$theirs" "$name" "$held"; }
-refuse() {
-  rm -f -- "$own"
-  tell held
-  exit 2
-}
-case $1 in
-  take | refresh) now=$(date +%s); now=\${now%%[!0-9]*} ;;
-  # Ages do not count.
-  release) now=0 ;;
-esac
-case $1 in
-  take)
-    rm -f -- "$own"
-    printf '%s\\t%s\\t%s\\t%s\\n' "$run" "$now" "$cluster" "$who" >"$own" || exit 3
-    if ! ln -- "$own" "$lock" 2>/dev/null; then
-      if [ ! -e "$lock" ] && [ ! -h "$lock" ]; then
-        # No other lock caused the failure: print the error.
-        ln -- "$own" "$lock" || { rm -f -- "$own"; exit 3; }
-      else
-        holder "$lock"
-        fresh && refuse
-        # Of several runs that replace a stale lock, one gets the guard, and replaces the lock without a gap.
-        guard=$lock.takeover
-        seen=$held:$since
-        if ! ln -- "$own" "$guard" 2>/dev/null; then
-          holder "$guard"
-          fresh || rm -f -- "$guard"
-          refuse
-        fi
-        holder "$lock"
-        if [ -e "$lock" ] && [ "$held:$since" = "$seen" ]; then
-          tell stale
-          mv -f -- "$own" "$lock" || { rm -f -- "$own" "$guard"; exit 3; }
-        elif ! ln -- "$own" "$lock" 2>/dev/null; then
-          rm -f -- "$guard"
-          refuse
-        fi
-        rm -f -- "$guard"
-      fi
-    fi
-    rm -f -- "$own"
-    printf 'released\\t%s\\n' "$(last_release "$lock")"
-    ;;
-  refresh)
-    holder "$lock"
-    [ "$held" = "$run" ] || { tell lost; exit 2; }
-    touch -c -- "$lock" || exit 3
-    ;;
-  release)
-    holder "$lock"
-    [ "$held" = "$run" ] || exec rm -f -- "$own"
-    # In this order: whoever gets the lock next sees it.
-    touch -c -- "\${lock%/*}/lock" 2>/dev/null
-    rm -f -- "$own" "$lock"
-    ;;
-esac
-`;
+export const KEEP_LOCK = fillScript(keepLockTemplate, { LOCK_LOST });

@@ -12,10 +12,3 @@ export const FIXED_PATH = `PATH=${SYSTEM_FOLDERS}; export PATH`;
  */
 export const withFixedPath = (script: string): string =>
   `export LOGIN_PATH="$PATH" PATH=${SYSTEM_FOLDERS}:${DISTRIBUTION_FOLDERS}; ${script}`;
-
-/**
- * `locate NAME`: prints the path of a program, preferring the login's PATH. The file may belong to anyone: root must check it with
- * `root_only` or run it under another account.
- */
-export const LOCATE = `locate() (PATH=\${LOGIN_PATH:+$LOGIN_PATH:}$PATH:${SYSTEM_FOLDERS}; command -v "$1")
-`;

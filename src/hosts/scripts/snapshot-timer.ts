@@ -1,19 +1,9 @@
 /** Snapshots that a host takes of its own member. */
-import { SNAPSHOTS } from '../../etcd/host-timers.ts';
-import { ENTER } from './enter.ts';
-import { FIND_TOOLS } from './etcd-tools.ts';
-import { FIXED_PATH } from './path.ts';
-import { IS_BUSY } from './renewal.ts';
 
-/** `has_cron`: something starts the timers' scripts. */
-export const HAS_CRON = `has_cron() {
-  [ ! -d /run/systemd/system ] || return 0
-  for process in /proc/[0-9]*; do
-    { read -r comm <"$process/comm"; } 2>/dev/null || continue
-    case $comm in cron | crond | fcron) return 0 ;; esac
-  done
-  return 1
-}`;
+import { fillScript } from '../../base/fill-script.ts';
+import { SNAPSHOTS } from '../../etcd/host-timers.ts';
+import { FIXED_PATH } from './path.ts';
+import snapshotTemplate from './snapshot-timer.sh';
 
 /**
  * Reads shell variables from `settings` in its folder. Its last result stays in `last`, which every user of the host can read:
@@ -23,128 +13,8 @@ export const HAS_CRON = `has_cron() {
  * The timer starts it every hour. With the argument `first` it also makes the folder and checks whether everything is there, with `now`
  * it does not wait until a snapshot is due.
  */
-export const SNAPSHOT_SCRIPT = `#!/bin/sh
-# Written by etcd-wizard. Saves the data of this host's member when it is time. A snapshot gets its name once it is verified, and only
-# then are the oldest ones deleted. To save one at once: sudo ${SNAPSHOTS.folder}/save.sh now
-set -u
-${FIXED_PATH}
-umask 077
-LC_ALL=C; export LC_ALL
-cd ${SNAPSHOTS.folder} || exit 1
-state=$PWD
-. ./settings
-${ENTER}${FIND_TOOLS}
-how=\${1-} work= unread= saved= bytes= file=
-{ { read -r _ && read -r _ saved bytes file; } <last; } 2>/dev/null
-if [ -z "$file" ]; then
-  # Set up again: the names, which only this script gives, sort by time.
-  for file in "$folder/$prefix"-*T*Z-r*-*.db; do :; done
-  if [ -f "$file" ]; then saved=$(stat -c %Y -- "$file") bytes=$(stat -c %s -- "$file"); else file=; fi
-fi
-trap '[ -z "$work" ] || { cd -P .. && rm -rf -- "./$work"; }' EXIT
-trap 'exit 1' HUP INT TERM
-
-# report STATE TEXT: for etcd-wizard and for the journal.
-report() {
-  {
-    printf '%s %s %s\\n' "$1" "$(date +%s)" "$2"
-    [ -z "$file" ] || printf 'saved %s %s %s\\n' "$saved" "$bytes" "$file"
-  } >"$state/last.new" && chmod 644 "$state/last.new" && mv -f "$state/last.new" "$state/last"
-  printf '%s\\n' "$2" >&2
-  [ -n "\${INVOCATION_ID-}" ] || logger -t ${SNAPSHOTS.unit} -- "$2" 2>/dev/null
-}
-fail() { if [ "$how" = first ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
-why() { grep . errors | tail -n 1 | cut -c 1-300; }
-${IS_BUSY}
-
-if [ -z "$how" ]; then
-  ! is_busy || exit 0
-  now=$(date +%s)
-  [ ! -f "$file" ] || [ $(((now + offset) / every)) -ne $(((saved + offset) / every)) ] || exit 0
-fi
-
-# has_cron: something starts this script every hour.
-${HAS_CRON}
-[ "$how" != first ] || has_cron ||
-  fail 'No cron runs here, so nothing would be saved later. On Alpine: rc-update add crond; rc-service crond start'
-
-# The folder is made once: a disk that is not mounted later must not be replaced by a folder in its place.
-if [ "$how" = first ]; then
-  said=$(fail() { printf '%s\\n' "$1"; exit 1; }; enter_or_create "$folder" 077 2>&1) || fail "$folder cannot be made: $said"
-fi
-[ -d "$folder" ] || fail "$folder is not there. Mount its disk, or make it again: sudo mkdir -p -m 700 $folder"
-# Another account may own a parent folder, so its path is not used from here on.
-enter "$folder"
-[ "$how" != first ] || chmod 700 . 2>/dev/null
-[ "$(stat -c %a .)" = 700 ] ||
-  fail "Other users can read $folder, and snapshots have all secrets of the cluster. Use a file system with owners, such as ext4"
-# On a network's disk root's files may belong to nobody, or to a number that only the server knows.
-owner=$(stat -c %u .)
-case $owner in
-  "$(id -u)" | 65534) ;;
-  *)
-    ! grep -q "^[^:]*:[^:]*:$owner:" /etc/passwd ||
-      fail "$(stat -c %U .) can read $folder, and snapshots have all secrets of the cluster. Give it to root: sudo chown root: $folder" ;;
-esac
-
-# Leftovers of a power cut. Another run may be at work.
-for left in "./.$prefix".*; do
-  [ -d "$left" ] || continue
-  case $({ tr '\\0' ' ' <"/proc/\${left##*.}/cmdline"; } 2>/dev/null) in *"\${0##*/}"*) exit 0 ;; esac
-  rm -rf -- "$left"
-done
-said=$(mkdir -- "./.$prefix.$$" 2>&1) && cd -P -- "./.$prefix.$$" || fail "$folder cannot be written to: $said"
-work=.$prefix.$$
-
-prune() {
-  day='[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]' time='[0-9][0-9][0-9][0-9][0-9][0-9]'
-  set -- "../$prefix"-\${day}T\${time}Z-r*-*.db
-  while [ $# -gt "$keep" ]; do rm -f -- "$1"; shift; done
-}
-
-needs_network=yes
-find_tools "\${data-}" || fail "$missing"
-mkdir box || fail "$folder cannot be written to"
-if [ -n "$as" ]; then
-  # The program's account cannot read the originals.
-  cat "$ca" >box/ca && cat "$cert" >box/cert && cat "$key" >box/key && give box || fail "$folder cannot be written to"
-  ca=ca cert=cert key=key
-fi
-idle='nice -n 19'
-! command -v ionice >/dev/null || idle="$idle ionice -c 3"
-# Only the programs work in this folder.
-within() { (cd box && plain $idle "$@") 2>errors; }
-ask() { within "$etcdctl" --endpoints "$endpoint" --cacert "$ca" --cert "$cert" --key "$key" "$@"; }
-said=$(ask --command-timeout 60s endpoint status -w json) || fail "The member at $endpoint does not answer: $(why)"
-size=$(printf '%s\\n' "$said" | sed -n 's/.*"dbSize":\\([0-9]*\\).*/\\1/p')
-# A read with a majority: afterwards this member has every change that was acknowledged before.
-ask --command-timeout 60s get etcd-wizard --keys-only >/dev/null || fail "The cluster does not answer: $(why)"
-# In MiB. The rest is for the log of etcd, which may have the same disk.
-needed=$((size / 1048576 + 129))
-has_room() { there=$(free ..); there=$((\${there:-0} / 1024)); [ "$there" -ge "$needed" ]; }
-# Fewer may be wanted by now.
-has_room || { prune; has_room; } ||
-  fail "$folder has $there MiB free, and $needed are needed. Keep fewer snapshots, or put them on another disk"
-if [ "$how" = first ] && [ "$size" -gt 16777216 ]; then
-  # All hosts are set up at once, and would keep the disks of all members busy.
-  report ok 'The first snapshot follows within two hours.'
-  exit 0
-fi
-
-stamp=$(date -u +%Y%m%dT%H%M%SZ) now=$(date +%s)
-ask snapshot save db >/dev/null || fail "The member did not send its data: $(why)"
-said=$(within "$restore" snapshot status db -w json) || unread=$(why)
-mv -- box/db . && [ -f db ] && [ ! -h db ] && chown -h 0:0 db || fail 'The data did not arrive whole'
-size=$(($(wc -c <db)))
-sum=$(head -c $((size - 32)) db | sha256sum)
-[ $((size % 512)) -eq 32 ] && [ "\${sum%% *}" = "$(tail -c 32 db | od -An -v -tx1 | tr -d ' \\n')" ] ||
-  fail 'The data did not arrive whole'
-[ -z "$unread" ] || fail "etcd cannot read what was saved: $unread"
-revision=$(printf '%s\\n' "$said" | sed -n 's/.*"revision":\\([0-9]*\\).*/\\1/p')
-sum=$(sha256sum <db | cut -c 1-12)
-name=$prefix-$stamp-r\${revision:-0}-$sum.db
-chmod 600 db && mv -- db "../$name" && sync .. || fail "$folder cannot be written to"
-saved=$now bytes=$size file=$folder/$name
-prune
-report ok "Saved revision \${revision:-0}."
-`;
+export const SNAPSHOT_SCRIPT = fillScript(snapshotTemplate, {
+  SNAPSHOTS_FOLDER: SNAPSHOTS.folder,
+  FIXED_PATH,
+  SNAPSHOTS_UNIT: SNAPSHOTS.unit,
+});

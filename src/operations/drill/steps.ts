@@ -11,7 +11,7 @@ import type { EndpointClient } from '../../health/endpoint.ts';
 import { EndpointError } from '../../health/failure.ts';
 import { withLinks } from '../../health/wait.ts';
 import { type Writes, writeMeanwhile } from '../../health/writing-client.ts';
-import { PAUSE_MEMBER } from '../../hosts/scripts/pause-member.ts';
+import PAUSE_MEMBER from '../../hosts/scripts/pause-member.sh';
 import { SAVE_SCRIPT } from '../../plan/host-snapshots.ts';
 import { listLeafSpecs } from '../../plan/leaves.ts';
 import type { ActionOf } from '../../plan/types.ts';

@@ -3,7 +3,8 @@
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { getLayout } from '../../etcd/layout.ts';
-import { PLACE_DATA, RESTORE_DATA } from '../../hosts/scripts/snapshot-restore.ts';
+import PLACE_DATA from '../../hosts/scripts/place-data.sh';
+import RESTORE_DATA from '../../hosts/scripts/restore-data.sh';
 import type { RestoreRecord, RevokedCertificate } from '../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../plan/types.ts';
 import { getTransport } from '../../replay/apply/context.ts';

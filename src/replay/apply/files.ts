@@ -6,28 +6,17 @@ import { t } from '../../base/language.ts';
 import { sha256 } from '../../base/sha256.ts';
 import { getLayout } from '../../etcd/layout.ts';
 import { putBundle } from '../../hosts/bundle.ts';
-import { ENTER } from '../../hosts/scripts/enter.ts';
 import type { FileBundle, RemoteFile } from '../../hosts/transport.ts';
 import type { Anchor } from '../../pki/types.ts';
 import type { ControllerState } from '../../plan/controller-state.ts';
 import type { ActionOf, Content, FileChange } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
+import CORRECT_MODES from './correct-modes.sh';
 import { buildPostWriteScript } from './post-write.ts';
 import { runScript } from './run-on.ts';
 
 type FilesAction = ActionOf<'files'>;
-
-/** Corrects modes and owners. One line a file on stdin: mode, owner, group, path, tab separated. */
-export const CORRECT_MODES = `set -u
-LC_ALL=C; export LC_ALL
-fail() { printf '%s\\n' "$1" >&2; exit 1; }
-${ENTER}tab=$(printf '\\t')
-while IFS="$tab" read -r mode owner group path; do
-  reach "$path"
-  [ "$owner" = - ] || chown -- "$owner:$group" /proc/self/fd/3 || exit 1
-  chmod -- "$mode" /proc/self/fd/3 || exit 1
-done`;
 
 /** etcd transfers its leadership and closes its database. The unit allows a minute for that. */
 const STOP_MS = 90_000;

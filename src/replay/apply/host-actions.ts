@@ -5,12 +5,14 @@ import { quoteAll } from '../../base/quote.ts';
 import { adviseOnDisks, parseTiming } from '../../etcd/tuning.ts';
 import { putBundle } from '../../hosts/bundle.ts';
 import { measureFsync } from '../../hosts/disk.ts';
-import { ENTER } from '../../hosts/scripts/enter.ts';
 import type { ActionOf, TextFile } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
+import ENSURE_USER from './ensure-user.sh';
+import MOVE_ASIDE from './move-aside.sh';
 import { removePackages } from './package.ts';
 import { runScript } from './run-on.ts';
+import STOP_FOREIGN_OPENRC from './stop-foreign-openrc.sh';
 
 /**
  * Also disables the service, so that a reboot does not start it again. Debian's update-rc.d takes a second for an init script that
@@ -19,50 +21,9 @@ import { runScript } from './run-on.ts';
  */
 const STOP_FOREIGN = `[ -e "/run/systemd/generator.late/\${1%.service}.service" ] || export SYSTEMCTL_SKIP_SYSV=1
 systemctl --no-reload disable --now -- "$1" && systemctl reset-failed -- "$1" 2>/dev/null; ! systemctl is-active --quiet -- "$1"`;
-const STOP_FOREIGN_OPENRC = `rc-service --ifexists -- "$1" stop
-rc-update -q -a delete -- "$1"
-rc-service --ifexists -- "$1" status >/dev/null 2>&1
-[ $? -eq 3 ]`;
-
-/** Never deletes or overwrites. Of a mount point only the contents are moved. Both parent folders may belong to other accounts. */
-const MOVE_ASIDE = `set -eu
-fail() { printf '%s\\n' "$1" >&2; exit 1; }
-${ENTER}from=./\${1##*/} to=\${2##*/}
-[ -e "$1" ] || exit 0
-[ ! -e "$2" ] || fail "$2 is there already"
-enter_or_create "\${2%/*}" 077 || exit 1
-exec 4<.
-device=$(stat -c %d .)
-free=$(df -Pk . | { read -r head; read -r source size used free rest; printf '%s\\n' "$free"; })
-enter "\${1%/*}"
-# On another file system it is copied, and half a copy helps nobody.
-if [ "$(stat -c %d "$from")" != "$device" ]; then
-  needed=$(du -sk "$from" | cut -f 1)
-  [ "\${free:-0}" -gt "$needed" ] || fail "@! $free $needed"
-fi
-# Files of an overlay may have another device than their folder and are mounted nowhere.
-mounted() { [ -d "$1" ] && [ ! -h "$1" ] && [ "$(stat -c %d "$1")" != "$(stat -c %d .)" ]; }
-mounted "$from" || exec mv -T "$from" "/proc/self/fd/4/$to"
-enter "\${2%/*}"
-fresh "$to"
-exec 4<.
-enter "$1"
-for entry in ./* ./.[!.]*; do
-  case $entry in ./lost+found | ./.etcd-wizard.disk) continue ;; esac
-  [ ! -e "$entry" ] && [ ! -h "$entry" ] || mv "$entry" /proc/self/fd/4/
-done`;
 
 /** Moving to another file system copies everything: gigabytes, possibly to an SD card. */
 export const MOVE_MS = 30 * 60_000;
-
-const ENSURE_USER = `set -eu
-if ! command -v useradd >/dev/null; then
-  getent group etcd >/dev/null || addgroup -S etcd
-  getent passwd etcd >/dev/null || adduser -S -D -H -h /var/lib/etcd -s /sbin/nologin -G etcd etcd
-  exit
-fi
-getent group etcd >/dev/null || groupadd --system etcd
-getent passwd etcd >/dev/null || useradd --system --gid etcd --home-dir /var/lib/etcd --no-create-home --shell /usr/sbin/nologin etcd`;
 
 /** A kubelet may take the 30 s that a pod has for its end, and the same to notice that its manifest is gone. */
 const STOP_POD_MS = 60_000;

@@ -1,5 +1,6 @@
 /** The one installer for all packages on hosts: it waits for the package manager's locks and survives a lost connection. */
 
+import { fillScript } from '../../base/fill-script.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { getEtcdPackages, type PackageManager } from '../../etcd/packages.ts';
@@ -7,80 +8,20 @@ import { toRootCommands } from '../../hosts/service-commands.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
+import ALONE from './package-alone.sh';
+import APK from './package-apk.sh';
+import APT from './package-apt.sh';
+import DNF from './package-dnf.sh';
+import holdTemplate from './package-hold.sh';
 import { runScript } from './run-on.ts';
 import { REFUSAL } from './systemd.ts';
-
-/**
- * A lost connection must not interrupt the package manager: signals are ignored, and `relay` keeps reading its output. The present
- * step is then finished and no new one begins. The next run's installation waits for it (flock): else this one's unmasking could let
- * the default member start.
- */
-const ALONE = `set -u
-LC_ALL=C; export LC_ALL
-trap '' HUP INT TERM
-exec 3>&1
-relay() { trap '' PIPE; while IFS= read -r line; do printf '%s\\n' "$line" 2>/dev/null; done; }
-relayed() { return "$({ { "$@" </dev/null 2>&1; printf '%s\\n' $? >&4; } | relay >&3; } 4>&1)"; }
-again=
-[ "$1" != --reinstall ] || { again=$1; shift; }
-listened() { (trap '' PIPE; printf '%s\\n' "$1" >&3) 2>/dev/null; }
-`;
 
 /**
  * Keeps the package from starting its default member, and a preset from enabling it at boot: by a runtime mask, which ends with a
  * reboot, or under OpenRC by Debian's policy-rc.d. A mask in /run does not count beside a unit in /etc, which a member has: systemd then
  * refuses the package's restart, for which apt would wait with its lock held, and the member restarts once all is installed.
  */
-const HOLD = `
-policy=/usr/sbin/policy-rc.d refusal=${REFUSAL}
-hold() {
-  if [ -d /run/systemd/system ] && [ -e /etc/systemd/system/etcd.service ]; then
-    mkdir -p "\${refusal%/*}" && printf '[Unit]\\nRefuseManualStart=yes\\nRefuseManualStop=yes\\n' >"$refusal" && systemctl daemon-reload
-  elif [ -d /run/systemd/system ]; then systemctl mask --runtime etcd.service >/dev/null 2>&1
-  elif [ -x /usr/bin/dpkg ] && [ ! -e "$policy" ]; then
-    printf '#!/bin/sh\\n# Written by etcd-wizard while it installs etcd.\\n[ "$1" != etcd ] || exit 101\\n' >"$policy" && chmod 755 "$policy"
-  fi
-}
-release() {
-  if [ -e "$refusal" ]; then rm -f "$refusal"; systemctl daemon-reload
-  elif [ -d /run/systemd/system ]; then systemctl unmask --runtime etcd.service >/dev/null 2>&1
-  elif grep -q 'Written by etcd-wizard' "$policy" 2>/dev/null; then rm -f "$policy"; fi
-}
-hold
-trap release EXIT
-`;
-
-/**
- * apt asks nothing, and waits up to five minutes in all for its locks. By itself it waits only for dpkg's, not for those of its lists
- * and downloads, which cloud-init and the daily update hold soon after a boot. So `patiently` repeats a command that found a lock taken;
- * its relay reports that as "locked" beside the exit status.
- */
-const APT = `${ALONE}
-export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l APT_LISTCHANGES_FRONTEND=none
-exec 9</usr/bin/apt-get
-flock 9
-waits=100
-relay_locks() {
-  trap '' PIPE
-  while IFS= read -r line; do
-    case $line in
-      'E: Could not get lock'* | 'dpkg: error: '*' lock'*'another process'*) printf locked >&4; line="Waiting for cache lock: \${line#E: }" ;;
-      'N: Be aware that removing the lock'* | 'E: Unable to lock'* | 'E: Unable to acquire the dpkg'*) continue ;;
-    esac
-    printf '%s\\n' "$line" 2>/dev/null
-  done
-}
-patiently() {
-  while :; do
-    result=$({ { "$@" </dev/null 2>&1 3>&- 4>&-; printf '(%s)' $? >&4; } | relay_locks >&3; } 4>&1)
-    case $result in *'(0)'*) return 0 ;; *locked*) ;; *) return 1 ;; esac
-    [ $((waits -= 1)) -gt 0 ] || { listened 'Gave up waiting for the lock.'; exit 1; }
-    sleep 3
-    listened '@waiting' || exit 1
-  done
-}
-apt() { patiently apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"; }
-`;
+const HOLD = fillScript(holdTemplate, { REFUSAL });
 
 /**
  * If the lists lack a package, they are fetched first; one broken source does not keep the others from being used. Where the user etcd
@@ -95,22 +36,6 @@ listened 'Once more, with what an earlier installation left finished and with fr
 patiently dpkg --configure -a --force-confdef --force-confold 9<&-
 patiently apt-get -q update
 install "$@"`;
-
-/** apk starts no services. An old or missing index is fetched. Without --upgrade an installed package stays as it is. */
-const APK = `${ALONE}
-verb='add --upgrade'
-[ -z "$again" ] || verb=fix
-add() { relayed apk $verb --wait 300 "$@"; }
-add "$@" && exit 0
-listened 'Once more, with a fresh index.' || exit 1
-relayed apk update
-add "$@"`;
-
-const DNF = `${ALONE}
-dnf=$(command -v dnf || command -v dnf5 || command -v yum)
-exec 9<"$dnf"
-flock 9
-`;
 
 /**
  * dnf 4 waits for other transactions, dnf 5 fails at once. Both fetch old or missing metadata by themselves, but a mirror updated since

@@ -46,18 +46,6 @@ export interface ServiceManager {
 /** Exit status of a start that timed out. */
 const TIMED_OUT = 73;
 
-/** Finds the process of our member by an argument, and prints its id. */
-export const FIND_MEMBER = `member() {
-  for dir in /proc/[0-9]*; do
-    { read -r comm <"$dir/comm"; } 2>/dev/null || continue
-    [ "$comm" = etcd ] || continue
-    if tr '\\000' '\\n' 2>/dev/null <"$dir/cmdline" | grep -qxF -e "$argument"; then
-      printf '%s\\n' "\${dir#/proc/}"
-      return
-    fi
-  done
-}`;
-
 /** @param onState gets progress during a slow start */
 export function createServiceControl(
   findManager: (transport: Transport) => ServiceManager,

@@ -1,16 +1,15 @@
 /** A member run by systemd. */
+
+import { fillScript } from '../../base/fill-script.ts';
 import { t } from '../../base/language.ts';
 import type { ServiceManager } from './service.ts';
+import startTemplate from './systemd-start.sh';
 
 /** While a package is installed: lets systemd refuse to start and stop the member. A killed installation leaves it. */
 export const REFUSAL = '/run/systemd/system/etcd.service.d/etcd-wizard-installs.conf';
 
 /** `start` blocks until the unit is active. With Type=notify etcd reports that once it has joined its cluster. */
-const START = `rm -f ${REFUSAL}
-state=$(systemctl show -p ActiveState -p NeedDaemonReload -- "$2")
-case $state in *NeedDaemonReload=no*) ;; *) systemctl daemon-reload ;; esac
-case $state in *=inactive* | *=active*) ;; *) systemctl reset-failed -- "$2" 2>/dev/null ;; esac
-exec systemctl "$1" -- "$2"`;
+const START = fillScript(startTemplate, { REFUSAL });
 const STOP = 'exec systemctl stop -- "$1"';
 const SHOW = 'exec systemctl show -p ActiveState -p SubState -p Result -p NRestarts -p ExecMainStatus -- "$1"';
 const LOGS = 'exec journalctl --no-pager -o cat -n "$2" -u "$1"';

@@ -6,12 +6,13 @@
 import { asWizardError, WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { ENTER } from '../../hosts/scripts/enter.ts';
-import { STARTS_AT_BOOT } from '../../hosts/scripts/starts-at-boot.ts';
+import STARTS_AT_BOOT from '../../hosts/scripts/starts-at-boot.sh';
 import type { Action, ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
+import CHECK_MOVE from './check-move.sh';
 import { getTransport } from './context.ts';
 import { MOVE_MS } from './host-actions.ts';
+import MOVE_BACK from './move-back.sh';
 import { runScript } from './run-on.ts';
 import { splitLines } from './script-output.ts';
 
@@ -21,34 +22,6 @@ export const isTakeOver =
   ({ takeOver }: Pick<ApplyContext, 'takeOver'>) =>
   (action: Action): action is TakeOver =>
     (action.kind === 'stop-foreign' || action.kind === 'move-aside') && takeOver.includes(action.host);
-
-/** Moving to another file system copies, which needs free space there. The nearest folder that exists decides. */
-const CHECK_MOVE = `set -eu
-[ -e "$1" ] || exit 0
-[ ! -e "$2" ] || { printf '%s\\n' "$2 is there already"; exit 1; }
-into=$2
-while [ ! -d "$into" ]; do into=\${into%/*}; into=\${into:-/}; done
-[ "$(stat -c %d -- "$1")" != "$(stat -c %d -- "$into")" ] || exit 0
-needed=$(du -sk -- "$1" | cut -f 1)
-free=$(df -Pk -- "$into" | sed -n '$s/^[^ ]* *[0-9]* *[0-9]* *\\([0-9]*\\).*/\\1/p')
-[ "$needed" -lt "$free" ] || { printf '%s\\n' "it needs $needed kB, and $into has $free kB free"; exit 1; }`;
-
-/** Into the folder that is still there (a mount point), else as a whole. Overwrites nothing. */
-const MOVE_BACK = `set -eu
-fail() { printf '%s\\n' "$1" >&2; exit 1; }
-${ENTER}[ -e "$2" ] || exit 0
-if [ ! -d "$1" ]; then
-  enter "\${1%/*}"
-  exec 4<.
-  enter "\${2%/*}"
-  exec mv -T "./\${2##*/}" "/proc/self/fd/4/\${1##*/}"
-fi
-enter "$1"
-exec 4<.
-enter "$2"
-for entry in ./* ./.[!.]*; do
-  [ ! -e "$entry" ] && [ ! -h "$entry" ] || [ -e "/proc/self/fd/4/$entry" ] || mv "$entry" /proc/self/fd/4/
-done`;
 
 const IS_ENABLED = `${STARTS_AT_BOOT}starts_at_boot "$1"`;
 const START_AGAIN = '[ "$2" != enabled ] || systemctl enable -- "$1"; systemctl start -- "$1"';

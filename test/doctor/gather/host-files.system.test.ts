@@ -7,7 +7,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { buildKeyFile, buildPublicFile, FileReport } from '../../../src/doctor/gather/host-files.ts';
 import { parseFactReport } from '../../../src/hosts/facts-lines.ts';
 import { createLocalTransport } from '../../../src/hosts/local.ts';
-import { BOOT, scriptThenInput } from '../../../src/hosts/scripts/boot.ts';
+import BOOT from '../../../src/hosts/scripts/boot.sh';
+import { scriptThenInput } from '../../../src/hosts/scripts/boot.ts';
 import { DOCTOR_FILES_SCRIPT } from '../../../src/hosts/scripts/doctor-files.ts';
 import { writeCrl } from '../../../src/pki/crl-writer.ts';
 import { prependPath, shells, temporary } from '../../hosts/shells.ts';

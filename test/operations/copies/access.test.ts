@@ -6,7 +6,7 @@ import { forgetKnown, hideKnown } from '../../../src/base/secrets/known.ts';
 import { COPIES } from '../../../src/etcd/host-timers.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { createLoginKeyPair, readPublicKey } from '../../../src/hosts/login-key.ts';
-import { LOGIN_KEY_SCRIPT } from '../../../src/hosts/scripts/login-key.ts';
+import LOGIN_KEY_SCRIPT from '../../../src/hosts/scripts/login-key.sh';
 import { type CopyAccessOptions, withCopyAccess } from '../../../src/operations/copies/access.ts';
 import type { RunContext } from '../../../src/plan/interaction.ts';
 import { openProfile } from '../../../src/profile/store.ts';

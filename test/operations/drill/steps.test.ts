@@ -1,7 +1,7 @@
 /** The parts of a drill, on members in memory and hosts that write down what they are asked. */
 import { buffer } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { PROBE_TOOLS } from '../../../src/hosts/scripts/snapshot-check.ts';
+import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
 import type { ExecOptions } from '../../../src/hosts/transport.ts';
 import { type DrillReport, pauseMember, tryRenewal, tryRestore } from '../../../src/operations/drill/steps.ts';
 import { listLeafSpecs } from '../../../src/plan/leaves.ts';

@@ -4,7 +4,8 @@ import { chmod, mkdir, mkdtemp, readdir, readFile, readlink, rm, symlink, writeF
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { SEND_SCRIPT, SWITCH_SCRIPT } from '../../../src/replay/apply/archive.ts';
+import { SWITCH_SCRIPT } from '../../../src/replay/apply/archive.ts';
+import SEND_SCRIPT from '../../../src/replay/apply/archive-send.sh';
 import { must, run } from '../../setup/process.ts';
 import { sumOf } from '../archive/fixtures.ts';
 

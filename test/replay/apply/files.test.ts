@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import { getLayout } from '../../../src/etcd/layout.ts';
-import { BOOT } from '../../../src/hosts/scripts/boot.ts';
+import BOOT from '../../../src/hosts/scripts/boot.sh';
 import type { ActionOf, Content, FileChange } from '../../../src/plan/types.ts';
 import { putFiles } from '../../../src/replay/apply/files.ts';
 import { buildPostWriteScript } from '../../../src/replay/apply/post-write.ts';

@@ -2,7 +2,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { forgetKnown, hideKnown } from '../../../src/base/secrets/known.ts';
 import { COPIES } from '../../../src/etcd/host-timers.ts';
-import { BOOT } from '../../../src/hosts/scripts/boot.ts';
+import BOOT from '../../../src/hosts/scripts/boot.sh';
 import { COPY_FILE } from '../../../src/plan/host-copies.ts';
 import { SECRET_FILE } from '../../../src/plan/host-notify.ts';
 import type { HostTimerFiles } from '../../../src/plan/types.ts';

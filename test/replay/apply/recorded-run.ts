@@ -8,7 +8,7 @@ import type { WizardError } from '../../../src/base/errors.ts';
 import type { HostFacts } from '../../../src/base/facts.ts';
 import { groupBy } from '../../../src/base/group.ts';
 import { createOwnSource } from '../../../src/ca/own.ts';
-import { BOOT } from '../../../src/hosts/scripts/boot.ts';
+import BOOT from '../../../src/hosts/scripts/boot.sh';
 import type { ExecOptions } from '../../../src/hosts/transport.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import type { Plan } from '../../../src/plan/types.ts';

@@ -1,7 +1,9 @@
 /** Where a snapshot is tried out, and what the answers of those machines mean. */
 import { expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
-import { CHECK_HOST_SNAPSHOT, CHECK_SNAPSHOT, PROBE_TOOLS } from '../../../src/hosts/scripts/snapshot-check.ts';
+import CHECK_HOST_SNAPSHOT from '../../../src/hosts/scripts/check-host-snapshot.sh';
+import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
+import { CHECK_SNAPSHOT } from '../../../src/hosts/scripts/snapshot-check.ts';
 import { checkSnapshot, parseHash } from '../../../src/replay/snapshot/check.ts';
 import { answeringHost } from '../../hosts/answering-host.ts';
 import { formatOutcome, settle } from '../outcome.ts';

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { EndpointClient } from '../../../src/health/endpoint.ts';
 import { EndpointError } from '../../../src/health/failure.ts';
-import { PROBE_TOOLS } from '../../../src/hosts/scripts/snapshot-check.ts';
+import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import { takeSnapshot } from '../../../src/replay/snapshot/save.ts';
 import { MemoryEtcd } from '../../commands/memory-etcd.ts';

@@ -7,13 +7,10 @@ import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { type FactRecord, parseFactReport } from '../../../hosts/facts-lines.ts';
 import { dialFromHost, openPipe } from '../../../hosts/pipe.ts';
-import { BOOT, scriptThenInput } from '../../../hosts/scripts/boot.ts';
-import {
-  CLIENT_CONFIG_SCRIPT,
-  CLIENT_SERVICE_SCRIPT,
-  LIST_FOLDER_SCRIPT,
-  TLS_PIPE_SCRIPT,
-} from '../../../hosts/scripts/client.ts';
+import BOOT from '../../../hosts/scripts/boot.sh';
+import { scriptThenInput } from '../../../hosts/scripts/boot.ts';
+import { CLIENT_CONFIG_SCRIPT, LIST_FOLDER_SCRIPT, TLS_PIPE_SCRIPT } from '../../../hosts/scripts/client.ts';
+import CLIENT_SERVICE_SCRIPT from '../../../hosts/scripts/client-service.sh';
 import { DOCTOR_FILES_SCRIPT } from '../../../hosts/scripts/doctor-files.ts';
 import { getServiceCommands, toRootCommands } from '../../../hosts/service-commands.ts';
 import type { ExecOptions, Transport } from '../../../hosts/transport.ts';

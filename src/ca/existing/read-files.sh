@@ -1,0 +1,7 @@
+IFS= read -r path || exit 42
+[ -d "$path" ] && exit 41
+[ -e "$path" ] || exit 42
+[ -f "$path" ] || exit 43
+[ -r "$path" ] || exit 44
+[ "$(wc -c <"$path")" -le @MAX_BYTES@ ] || exit 45
+exec head -c @MAX_BYTES@ -- "$path"

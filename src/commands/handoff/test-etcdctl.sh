@@ -1,0 +1,9 @@
+. ../../hosts/scripts/locate.sh
+. ../../hosts/scripts/root-only.sh
+
+etcdctl=$(locate etcdctl) || exit 4
+root_only "$etcdctl" || { printf '%s\n' "$etcdctl"; exit 71; }
+work='. @PROFILE_SCRIPT@; "$0" endpoint health 2>&1'
+cd /
+if [ -n "$1" ]; then exec su -s /bin/sh "$1" -c "$work" "$real"; fi
+exec env HOME=/root sh -c "$work" "$real"

@@ -1,0 +1,16 @@
+answer() { printf '@MARK@ %s %s\n' "$1" "$(printf %s "$2" | tr '\n' ' ')"; exit 0; }
+[ "$(id -u)" = 0 ] && answer root
+LC_ALL=C; export LC_ALL
+how=none
+# Without sudo and doas, reports the package manager that could install one.
+said=apt
+for manager in dnf apk; do command -v $manager >/dev/null 2>&1 && said=$manager; done
+if command -v doas >/dev/null 2>&1; then
+  how=doas-password
+  said=$(doas -n sh -c : 2>&1 </dev/null) && free=doas
+fi
+if command -v sudo >/dev/null 2>&1; then
+  how=sudo-password
+  said=$(sudo -n -- sh -c : 2>&1 </dev/null) && free=sudo
+fi
+answer "${free:-$how}" "$said"

@@ -1,0 +1,127 @@
+#!/bin/sh
+# shellcheck disable=SC2154 # Variables come from the file `settings`.
+# Written by etcd-wizard. Has save.sh save the data of this host's member, then copies the newest snapshot out of the house, unless another
+# host has done so. To do both at once: sudo @SNAPSHOTS_FOLDER@/copy.sh now
+# Only "copy.sh begin" makes a place for the copies: one that is missing later may be that of a disk that is not mounted.
+set -u
+umask 077
+LC_ALL=C TZ=UTC0; export LC_ALL TZ
+@FIXED_PATH@
+cd @SNAPSHOTS_FOLDER@ || exit 1
+here=$PWD secrets=@COPIES_FOLDER@ how=${1-} newest=0 name= state= work=
+status=0
+if [ "$how" != begin ]; then
+  ./save.sh "$@"
+  status=$?
+  [ "$status" -eq 0 ] || [ -z "$how" ] || exit "$status"
+fi
+. ./is-busy.sh
+[ -n "$how" ] || ! is_busy || exit "$status"
+. ./settings
+. ./open-copies.sh
+. ./to-number.sh
+. ./is-read-only.sh
+
+# Another run may be at work.
+exec 9>"$secrets/lock"
+if ! command -v flock >/dev/null; then : # restic has locks of its own
+elif [ "$how" = begin ]; then flock 9
+else flock -n 9 || exit "$status"; fi
+saved=0 file=
+{ { read -r _ && read -r _ saved _ file; } <last; } 2>/dev/null
+state=$(sed -n 's/^copies: \([a-z]*\) .*/\1/p' copied 2>/dev/null)
+{ { read -r _ && read -r _ newest name; } <copied; } 2>/dev/null
+saved=$(to_number "$saved") newest=$(to_number "$newest")
+[ -f "$file" ] || saved=0
+# Once in each interval, by the first host that has saved.
+is_due() { [ $((${1:-0} / every)) -lt $((saved / every)) ]; }
+[ -n "$how" ] || is_due "$newest" || exit "$status"
+
+trap '[ -z "$work" ] || rm -rf -- "$work"' EXIT
+trap 'exit 1' HUP INT TERM
+# Left by runs that were killed.
+find "$secrets" -maxdepth 1 -name 'work.*' -mtime +1 -exec rm -rf -- {} +
+work=$(mktemp -d "$secrets/work.XXXXXX") || exit 1
+report() {
+  {
+    printf 'copies: %s %s %s\n' "$1" "$(date +%s)" "$2"
+    [ -z "$name" ] || printf 'copied: %s %s\n' "$newest" "$name"
+  } >copied.new && chmod 644 copied.new && mv -f copied.new copied
+  printf '%s\n' "$2" >&2
+  [ -n "${INVOCATION_ID-}" ] || logger -t @SNAPSHOTS_UNIT@ -- "$2" 2>/dev/null
+}
+fail() { if [ "$how$state" = unready ] || [ "$how" = begin ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
+command -v restic >/dev/null || fail 'restic is not installed there'
+
+case $copy_to in
+  /*)
+    # A disk may be at one host only. What lies on the disk of the snapshots is no copy.
+    if [ ! -d "$copy_to" ] || [ "$(stat -c %d -- "$copy_to")" = "$(stat -c %d -- "$folder")" ]; then
+      case $how$state in
+        begin* | absent | nowabsent) report absent "There is no disk of its own at $copy_to"; exit "$status" ;;
+      esac
+      fail "There is no disk at $copy_to now. Mount it again"
+    fi
+    ! is_read_only "$copy_to" || fail "The disk at $copy_to is read-only. It may be broken" ;;
+esac
+
+# Asked for a place that is not there yet, restic may try again for minutes.
+[ "$how" != begin ] || copies 120 init >/dev/null 2>"$work/errors" 9>&- || grep -q 'already exists\|already initialized' "$work/errors" ||
+  fail "$copy_to cannot be used: $(explain $? "$work/errors")"
+copies 120 cat config --no-lock >/dev/null 2>"$work/errors" 9>&- || {
+  why=$(explain $? "$work/errors")
+  # An empty place may be that of a disk that is not mounted.
+  case $why in
+    "$LATE"*) ;;
+    *) ! grep -q 'Is there a repository' "$work/errors" ||
+      fail "The copies are not in $copy_to. If they are gone for good, begin anew: sudo $here/copy.sh begin" ;;
+  esac
+  fail "$copy_to cannot be used: $why"
+}
+# seconds NAME: when its data was saved.
+seconds() {
+  to_number "$(date -u -d "$(printf '%s\n' "$1" | sed 's/.*-\(....\)\(..\)\(..\)T\(..\)\(..\)\(..\)Z-r.*/\1-\2-\3 \4:\5:\6/')" +%s)"
+}
+# reads_back SECONDS NAME: the copy has the SHA-256 that save.sh put into the snapshot's name.
+reads_back() {
+  sum=$(copies "$1" dump --no-lock --tag @TAG@ --path "/$2" latest "/$2" 2>"$work/errors" 9>&- | sha256sum | cut -c 1-12)
+  [ "${2##*-}" = "$sum.db" ]
+}
+. ./remove-stale-locks.sh
+postpone() { report ok 'The first copy follows within two hours.'; exit "$status"; }
+
+list_copies "$work" >"$work/names" 9>&- || fail "$copy_to cannot be read: $(explain $? "$work/errors")"
+last=$(tail -n 1 "$work/names") own=${file##*/} patience=43200
+[ "$how" != begin ] || patience=120
+if [ -n "$last" ] && { [ "$saved" = 0 ] || [ "$last" = "$own" ] || { [ "$how" != now ] && ! is_due "$(seconds "$last")"; }; }; then
+  # The run that made it may have ended before it could check it.
+  if [ "$last" = "$name" ] || reads_back $patience "$last"; then
+    name=$last newest=$(seconds "$last")
+    report ok "$name is the newest copy."
+    exit "$status"
+  fi
+fi
+[ "$saved" != 0 ] || postpone
+[ "$how" != begin ] || [ "$(stat -c %s -- "$file")" -le 16777216 ] || postpone
+
+has_unlocked=
+! remove_stale_locks 9>&- || has_unlocked=yes
+copies 43200 backup --quiet --json --tag @TAG@ --stdin --stdin-filename "$own" <"$file" >"$work/summary" 2>"$work/errors" 9>&- || {
+  why=$(explain $? "$work/errors")
+  [ "$how" != begin ] || ! grep -q 'already locked' "$work/errors" || postpone
+  fail "The copy to $copy_to failed: $why"
+}
+reads_back 43200 "$own" || {
+  why=$(explain 1 "$work/errors")
+  # Else it would be offered for a restore, and push out a good one.
+  id=$(sed -n 's/.*"snapshot_id":"\([0-9a-f]*\)".*/\1/p' "$work/summary")
+  [ -z "$id" ] || copies 120 forget "$id" >/dev/null 2>&1 9>&-
+  fail "The copy in $copy_to could not be read back: ${why:-its checksum is not that of $file}"
+}
+name=$own newest=$(seconds "$own")
+# While another host is copying, the next copy deletes the old ones. Also after an unlock: that host may have begun just before it.
+[ -n "$has_unlocked" ] ||
+  copies 43200 forget --quiet --tag @TAG@ --group-by '' --keep-last "$copy_keep" --prune --max-unused 50% >/dev/null 2>"$work/errors" 9>&- ||
+  grep -q 'already locked' "$work/errors" || fail "Old copies in $copy_to could not be deleted: $(explain $? "$work/errors")"
+report ok "Copied $own."
+exit "$status"

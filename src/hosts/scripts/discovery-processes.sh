@@ -1,0 +1,94 @@
+## `etcd_process`: reports the process of the folder $dir.
+
+texts=
+# text PATH [INSIDE [PLACE]]: adds a file to read, by its path in that process or container.
+text() {
+  case $NL$texts$NL in *"$NL$1$TAB${3:-$1}$TAB$2$NL"*) ;; *) texts="$texts$NL$1$TAB${3:-$1}$TAB$2" ;; esac
+}
+# configs: the configuration files that a text on standard input names.
+configs() {
+  tr '\000' '\n' | sed "s/[[:space:]=\"',;{}()]\\{1,\\}/\\$NL/g" | sed -n -e '/^--*config-file$/{n;p;}' -e '/^ETCD_CONFIG_FILE$/{n;p;}' -e '/^\/.*\.ya*ml$/p' | head -n 20
+}
+# settings PATH: adds a file and the configuration files that it names.
+settings() {
+  IFS=$NL
+  text "$1"
+  [ ! -r "$1" ] || for path in $(head -c @TEXT@ "$1" | configs); do text "$path"; done
+}
+version_of() { ask_program "$1" --version 2>/dev/null | sed -n 's/^etcd Version: *//p' | head -n 1; }
+etcd_process() {
+  pid=${dir#/proc/} service= container=
+  while IFS=: read -r number controllers group; do
+    case $group in
+      *docker* | *libpod* | *kubepods* | *containerd* | *crio* | *podman*)
+        container=$(printf '%s' "$group" | sed -n 's/.*\([0-9a-f]\{64\}\).*/\1/p'); container=${container:-yes} ;;
+    esac
+    group=${group##*/}
+    case $group in *.service) service=${group%.service} ;; openrc.*) [ -n "$service" ] || service=${group#openrc.} ;; esac
+  done <"$dir/cgroup" 2>/dev/null
+  # OpenRC's records: of supervise-daemon, or the service's PID file.
+  for own in /run/openrc/options/*/child_pid /run/*.pid; do
+    [ -z "$service" ] && [ -d /run/openrc ] && [ -r "$own" ] || continue
+    read -r line <"$own"
+    case $own in */child_pid) own=${own%/*} ;; esac
+    own=${own##*/}; own=${own%.pid}
+    [ "$line" != "$pid" ] || [ ! -x "/etc/init.d/$own" ] || service=$own
+  done
+  # A virtual machine or system container is another host, with its own addresses.
+  [ -n "$container" ] || [ ! -e "$dir/ns/net" ] || [ "$dir/ns/net" -ef /proc/self/ns/net ] || container=machine
+  # A process with another root folder runs in a container or a chroot.
+  [ ! -e "$dir/root/" ] || [ "$dir/root/" -ef / ] || container=${container:-yes}
+  owner=$(stat -c %U "$dir" 2>/dev/null)
+  exe=$(readlink "$dir/exe" 2>/dev/null)
+  # A program for another architecture runs in an emulator (binfmt_misc: qemu), which has it mapped.
+  case ${exe##*/} in
+    etcd*) ;;
+    ?*) mapped=$(sed -n 's,^[^/]*\(/.*/etcd[^/]*\)$,\1,p' "$dir/maps" 2>/dev/null | head -n 1); exe=${mapped:-$exe} ;;
+  esac
+  cwd=$(readlink "$dir/cwd" 2>/dev/null)
+  version=
+  case $exe in
+    *' (deleted)')
+      # It was replaced while it runs, as by an upgrade of its package. What runs can still be started by this link.
+      exe=${exe% (deleted)}
+      [ -n "$container" ] || version=$(version_of "$dir/exe") ;;
+    *)
+      # A Go program takes a tenth of a second to start on a Pi: what this one says is not asked again.
+      [ -z "$asked_discover" ] || [ -n "$container" ] || [ ! -x "$exe" ] || version=$(version_of "$exe")
+      [ -z "$version" ] || known_exe=$exe known_version=$version ;;
+  esac
+  told=$(
+    output=
+    [ -n "$container" ] || [ ! -f "$dir/fd/2" ] || output=$(readlink "$dir/fd/2")
+    [ -f "$output" ] || output=
+    limit= IFS=" $TAB"
+    while read -r key word what soft rest; do
+      case "$key $word $what" in 'Max open files') limit=$soft ;; esac
+    done <"$dir/limits"
+    set +f; set -- "$dir"/fd/*
+    [ -h "$1" ] || shift
+    say etcdprocess "$pid" "$owner" "$service" "$cwd" "$exe" "$container" "$version" "$limit" $# "$output"
+    set -f
+    while read -r key rest; do
+      case $key in Uid: | Gid: | Groups: | CapEff:) set -- $rest; IFS=' '; say status "${key%:} $*"; IFS=" $TAB" ;; esac
+    done <"$dir/status"
+    read -r line <"$dir/stat"
+    set -- ${line##*) }
+    [ $# -lt 20 ] || { shift 19; say started "$1"; }
+    say argv ''; base64 <"$dir/cmdline"
+    if [ -r "$dir/environ" ]; then say environ ''; tr '\000' '\n' <"$dir/environ" | sed -n -e '/^[^=]*PASSWORD/d' -e '/^[^=]*SECRET/d' -e '/^ETCD_/p' | head -c @TEXT@ | base64; fi
+  ) 2>/dev/null
+  # A process that ended meanwhile has no arguments, and incomplete facts.
+  line=
+  { IFS= read -r line <"$dir/cmdline" || [ -n "$line" ]; } 2>/dev/null || return 0
+  printf '%s\n' "$told"
+  words=$(cat "$dir/cmdline" "$dir/environ" 2>/dev/null | tr '\000' '\n')
+  case $words in *-config-file* | *ETCD_CONFIG_FILE=*) ;; *) return 0 ;; esac
+  IFS=$NL
+  for path in $(printf '%s\n' "$words" | sed -n -e 's/^--*config-file=//p' -e '/^--*config-file$/{n;p;}' -e 's/^ETCD_CONFIG_FILE=//p'); do
+    case $path in /*) ;; *) path=${cwd%/}/$path ;; esac
+    place=$path inside=
+    if [ -n "$container" ]; then inside=$pid mounts= roots=/proc/$pid/root; placed "$path"; fi
+    if may_read "$dir" "$place"; then text "$path" "$inside" "$place"; else say unread "$path" "$inside"; fi
+  done
+}

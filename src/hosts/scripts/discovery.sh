@@ -1,0 +1,80 @@
+## Static pods, K3s and containers.
+
+IFS=" $TAB$NL"
+set +f
+[ -z "$k3s" ] || { say k3s "$k3s"; text /var/lib/rancher/k3s/server/db/etcd/config; }
+
+# --- static pods
+pods=
+folders='/etc/kubernetes/manifests /var/lib/rancher/rke2/agent/pod-manifests'
+for pid in $kubelets; do
+  # Any account or container can name a process kubelet, and must not choose the files that root reads.
+  [ "$uid" != 0 ] || { grep -qs '^Uid:[[:space:]]*0[[:space:]]' "/proc/$pid/status" && [ "/proc/$pid/root/" -ef / ]; } || continue
+  words=$(tr '=\000' '\n\n' <"/proc/$pid/cmdline" 2>/dev/null)
+  folders="$folders $(printf '%s\n' "$words" | sed -n '/^--*pod-manifest-path$/{n;p;}')"
+  for path in $(printf '%s\n' "$words" | sed -n '/^--*config$/{n;p;}'); do
+    folders="$folders $(sed -n "s/^staticPodPath:[[:space:]]*[\"']*\([^\"'#]*[^\"'#[:space:]]\).*/\1/p" "$path" 2>/dev/null)"
+  done
+done
+[ -z "$kubelets" ] || say runs kubelet
+for folder in $folders; do
+  # The kubelet ignores dot files.
+  for path in "${folder%/}"/*; do
+    [ -f "$path" ] && grep -qs etcd "$path" || continue
+    case $NL$seen$NL in *"$NL$path$NL"*) continue ;; esac
+    seen=$seen$NL$path
+    pods=yes
+    say manifest "$path"
+    text "$path"
+  done
+done
+
+# From the kubelet's runtime: state, exit code, attempt, reason.
+if [ "$uid" = 0 ] && [ -n "$pods" ]; then
+  crictl=$(command -v crictl) config=
+  for own in rke2 k3s; do
+    [ ! -x "/var/lib/rancher/$own/bin/crictl" ] || crictl=/var/lib/rancher/$own/bin/crictl
+    [ ! -f "/var/lib/rancher/$own/agent/etc/crictl.yaml" ] || config=/var/lib/rancher/$own/agent/etc/crictl.yaml
+  done
+  [ -z "$crictl" ] || (
+    [ -z "$config" ] || export CRI_CONFIG_FILE="$config"
+    for id in $(as_owner '' "$crictl" ps -a -q --name '^etcd$' 2>/dev/null | grep -E '^[0-9a-f]+$' | head -n 3); do
+      say pod "$id" "$(as_owner '' "$crictl" inspect -o go-template --template '{{.status.state}} {{.status.exitCode}} {{.status.metadata.attempt}} {{.status.reason}}' "$id" 2>/dev/null | head -n 1)"
+    done
+  )
+fi
+
+# --- containers
+set -f
+# owned USER TOOL: reports that user's containers with an etcd, running or not.
+owned() {
+  for id in $(as_owner "$1" "$2" ps -a --no-trunc --format '{{.ID}} {{.Image}} {{.Names}}' 2>/dev/null | grep -i etcd | grep -v -i -E 'etcd-wizard|etcdctl| k8s_' | cut -d' ' -f1 | grep -E '^[0-9a-f]+$' | head -n 5); do
+    told=$(as_owner "$1" "$2" inspect --type container --format '@INSPECTED@' "$id" 2>/dev/null | head -c 262144)
+    [ -n "$told" ] || continue
+    say container "$2" "$id" "$1"
+    printf '%s\n' "$told" | grep -E '^(\{|"ETCD_)' | grep -v -E '^"[^=]*(PASSWORD|SECRET)' | base64
+    mounts=$(printf '%s\n' "$told" | sed -n "s/^mount$TAB//p" | awk '{ print length($0) "\t" $0 }' | sort -rn | cut -f2-)
+    roots=
+    for path in $(printf '%s\n' "$told" | grep -E '^(\{"Name|"ETCD_CONFIG_FILE=)' | sed 's/"Config".*//; s/"Image".*//' | tr '"' '\n' | configs); do
+      placed "$path"
+      [ -n "$place" ] || continue
+      [ -z "$1" ] || su -s /bin/sh "$1" -c 'test -r "$0"' -- "$place" 2>/dev/null || continue
+      text "$path" "$id" "$place"
+    done
+  done
+}
+for tool in docker podman; do
+  has "$tool" || continue
+  owned '' "$tool"
+  [ "$uid" = 0 ] || continue
+  # Users with rootless containers.
+  set +f
+  users=$(
+    { grep -ls etcd /home/*/.local/share/containers/storage/*-containers/containers.json; ls -d /run/user/*/docker.sock; } 2>/dev/null |
+      while IFS= read -r path; do
+        case $path in *docker.sock) [ "$tool" = docker ] ;; *) [ "$tool" = podman ] ;; esac && stat -c %U "$path"
+      done | grep -E '^[A-Za-z_][A-Za-z0-9_.-]*$' | grep -v -x -e root -e UNKNOWN | sort -u | head -n 3
+  )
+  set -f
+  for user in $users; do owned "$user" "$tool"; done
+done

@@ -1,0 +1,206 @@
+. ./shell-helpers.sh
+. ./hidden.sh
+. ./placed.sh
+. ./as-owner.sh
+
+printf '@etcd-wizard-facts\n'
+set -f
+me=$(id -u)
+roots= mounts= blind= user= uid= gid= groups= walked= mounted= devices=
+# look KIND: reports the file $path; returns 1 if it has no content to read.
+look() {
+  place=$path
+  [ -z "$inside" ] || placed "$inside"
+  if [ ! -e "$place" ]; then
+    [ -z "$inside" ] || outside "$inside"
+    if [ -h "$place" ]; then say dangling "$path" "$(readlink "$place")"
+    elif [ -z "$place" ] && [ -n "$blind" ] || hidden "$place"; then say hidden "$path"
+    else say absent "$path"; fi
+    return 1
+  fi
+  if [ -n "$inside" ]; then real=$path; else real=$(readlink -f "$place"); case $real in *"$NL"* | *"$TAB"*) real=$path ;; esac; walked="$walked$NL$1$TAB$path$TAB$path$TAB$real"; fi
+  say stat "$path" "$1" "$(stat -L -c '%a %U %G %s %Y %F' "$place" 2>/dev/null)" "$real"
+  # In folders mounted into a container its user's access is tested, unless the path has links.
+  if [ -d "$from" ] && [ "$inner" = "$inside" ]; then mounted="$mounted$NL$from$TAB$1$TAB$path$TAB.${path#"$from"}$TAB.${path#"$from"}"; fi
+  if [ ! -r "$place" ]; then say unreadable "$path"
+  elif [ "$1" = folder ]; then return 0
+  elif [ -d "$place" ]; then say kind "$path" folder
+  elif [ ! -f "$place" ]; then say kind "$path" other
+  elif [ ! -s "$place" ]; then say kind "$path" empty
+  else return 0; fi
+  return 1
+}
+head_of() { head -c 12 "$1" | od -An -v -tx1 | tr -d ' \n'; }
+send() { say bytes "$path"; head -c @FILE@ "$place" | base64; }
+# der_element OFFSET TAG: true if a DER element with this tag begins there. Sets body and next to the offsets of its content and its end.
+der_element() {
+  body=$(($1 + 2))
+  # shellcheck disable=SC2046 # Splits the output into bytes.
+  set -- "$2" $(tail -c "+$(($1 + 1))" "$place" 2>/dev/null | head -c 6 | od -An -v -tu1)
+  [ $# -ge 3 ] && [ "$1" = "$2" ] || return 1
+  length=$3
+  shift 3
+  if [ "$length" -ge 128 ]; then
+    count=$((length - 128)) length=0
+    [ "$count" -le $# ] || return 1
+    body=$((body + count))
+    while [ "$count" -gt 0 ]; do length=$((length * 256 + $1)) count=$((count - 1)); shift; done
+  fi
+  next=$((body + length))
+}
+# Certificates, requests and CRLs in DER are a SEQUENCE (48) of content, algorithm and signature (BIT STRING, 3). No private key format
+# has this structure. Bytes after it could be a key, so it must fill the file.
+is_signed_der() {
+  der_element 0 48 && whole=$next && der_element "$body" 48 && der_element "$next" 48 && der_element "$next" 3 &&
+    [ "$next" = "$whole" ] && [ "$whole" = "$(stat -L -c %s "$place")" ]
+}
+public_file() {
+  look file || return 0
+  if grep -qs 'PRIVATE KEY' "$place"; then
+    # If key data is on the line of a marker, or the first marker is missing, the key cannot be cut out: nothing is sent.
+    if grep -qs -E 'PRIVATE KEY.*[A-Za-z0-9+/=]{20}|[A-Za-z0-9+/=]{20}.*PRIVATE KEY' "$place" || ! grep -qs 'BEGIN [A-Z0-9 ]*PRIVATE KEY' "$place"; then
+      say kind "$path" key
+    else
+      say bytes "$path"
+      head -c @FILE@ "$place" | sed '/BEGIN [A-Z0-9 ]*PRIVATE KEY/,/END [A-Z0-9 ]*PRIVATE KEY/{
+/-----/!d
+/BEGIN /a\
+AAAA
+}' | base64
+    fi
+    return
+  fi
+  if grep -qs -e '-----BEGIN ' "$place" || is_signed_der; then send; return; fi
+  case $(head_of "$place") in
+    3082????020103*) say kind "$path" pkcs12 ;;
+    30*) say kind "$path" der ;;
+    # "-----BEGIN CERT" in base64 once more, and in UTF-16; a web page.
+    4c5330744c5331* | fffe2d002d00* | feff002d002d* | 3c* | efbbbf3c*)
+      if head -c @FILE@ "$place" | tr -d '\000\n\r' | base64 -d 2>/dev/null | grep -qs 'PRIVATE KEY' || tr -d '\000' <"$place" | grep -qs 'PRIVATE KEY'; then say kind "$path" key
+      else send; fi ;;
+    *) if [ -n "$(head -c 4096 "$place" | tr '\000' '\001' | tr -cd '\001-\006\016-\032')" ]; then say kind "$path" binary; else say kind "$path" none; fi ;;
+  esac
+}
+key_file() {
+  look file || return 0
+  # Go requires markers on lines of their own.
+  marks=$(sed -n -e 'h;s/.*-----BEGIN \([A-Z0-9 ]*\)-----.*/label \1/p' \
+    -e 'g;/^-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[[:space:]]*$/s/.*/whole begin/p' \
+    -e 'g;/^-----END [A-Z0-9 ]*PRIVATE KEY-----[[:space:]]*$/s/.*/whole end/p' \
+    -e 'g;/ENCRYPTED PRIVATE KEY/s/.*/encrypted/p' -e 'g;/^Proc-Type:.*ENCRYPTED/s/.*/encrypted/p' "$place" | head -n 60)
+  case $marks in
+    *label*) printf '%s\n' "$marks" | while read -r what text; do say "$what" "$path" "$text"; done ;;
+    *) case $(head_of "$place") in 3082????020103*) say kind "$path" pkcs12 ;; 30*) say kind "$path" der ;; esac ;;
+  esac
+  if has openssl; then
+    say publickey "$path"
+    openssl pkey -in "$place" -passin pass: -pubout -outform DER 2>/dev/null | base64
+  fi
+}
+. ./is-read-only.sh
+. ./block-devices.sh
+data_folder() {
+  look folder
+  there=$?
+  up=$place
+  while [ ! -d "$up" ] && [ -n "$up" ]; do up=${up%/*}; done
+  while IFS=' ' read -r source point type rest; do
+    case $place/ in "${point%/}"/*) found=$type device=$source ;; esac
+  done </proc/mounts
+  devices="$devices $(block_devices "${up:-/}" "${device-}" 2>/dev/null)"
+  [ -z "$inside" ] || found=$(stat -f -c %T "${up:-/}" 2>/dev/null)
+  say room "$path" "$(stat -f -c '%S %a %c %d' "${up:-/}" 2>/dev/null)" "$found"
+  [ -n "$inside" ] || ! is_read_only "${up:-/}" || say readonly "$path"
+  [ $there -eq 0 ] && [ -d "$place" ] || return 0
+  set +f
+  for entry in "$place"/member/wal/*.wal "$place"/*.wal; do [ -e "$entry" ] && { say wal "$path"; break; }; done
+  set -f
+  say space "$path" "$(stat -L -c %s "$place/member/snap/db" 2>/dev/null)"
+  [ -z "$user" ] || [ "$me" != 0 ] || find "$place/member" -xdev ! -user "$user" 2>/dev/null | head -n 1 | while read -r entry; do say alien "$path" "$path${entry#"$place"}" "$(stat -c '%U' "$entry")"; done
+}
+
+# Logs: the last lines, packed.
+packed() { tail -n @LOG_LINES@ | tail -c @LOG@ | gzip -c | base64; }
+journal() { journalctl --no-pager -q -o short-iso "$@" 2>/dev/null; }
+# unit_log UNIT INVOCATION
+unit_log() {
+  has journalctl || return 0
+  say log "$1" journal
+  case $2 in
+    ????????????????????????????????) journal -n @LOG_LINES@ "_SYSTEMD_INVOCATION_ID=$2" + "INVOCATION_ID=$2" | packed ;;
+    words:*) journal -u "$1" -n @LOG_LINES@ --since -30min | grep -i -E "${2#words:}" | tail -n 300 | packed ;;
+    *) journal -u "$1" -b -n 1500 | packed ;;
+  esac
+}
+file_log() {
+  # The newest two files of a pattern. Patterns have no blanks.
+  case $1 in
+    *'*'*) set +f; newest=$(ls -1t -- $1 2>/dev/null | head -n 2); set -f ;;
+    *) newest=$1 ;;
+  esac
+  printf '%s\n' "$newest" | while IFS= read -r file; do
+    [ -f "$file" ] || continue
+    if [ ! -r "$file" ]; then say unreadable "$file"; continue; fi
+    say log "$file" file
+    packed <"$file"
+  done
+}
+kernel_log() {
+  say log kernel kernel
+  { if has journalctl && [ -d /run/systemd/system ]; then journal -k -b -n 5000; else dmesg 2>/dev/null; fi
+    tail -n 2000 /var/log/audit/audit.log 2>/dev/null | grep '^type=AVC'; } |
+    # A disk error counts only if it names a device that holds the data.
+    awk -v used=" $devices " '{ text = tolower($0) }
+      text ~ /(killed process|out of memory|oom|denied).*etcd|etcd.*(oom|denied)/ { print; next }
+      text ~ /i\/o error|remounting filesystem read-only|ext4-fs error|mmc[0-9]: .*(error|timeout)/ {
+        for (n = split($0, words, /[^A-Za-z0-9_-]+/); n > 0; n--) if (words[n] != "" && index(used, " " words[n] " ")) { print; next }
+      }' | tail -n 40 | packed
+}
+
+exec 3<&0 </dev/null
+while IFS=$TAB read -r kind path inside from <&3; do
+  case $kind in
+    mount) mounts=$mounts$NL$path$TAB$inside ;;
+    root)
+      # The process's own view takes precedence over the list of mounts.
+      case $path in /proc/*) if [ -d "$path/." ]; then mounts=; else blind=yes; continue; fi ;; esac
+      roots=$roots$NL$path ;;
+    ids) uid=${path%% *} gid=${path#* } groups=$inside ;;
+    user)
+      user=$path
+      [ -n "$uid" ] || uid=$(id -u -- "$user" 2>/dev/null) && gid=${gid:-$(id -g -- "$user")} || say nouser "$user" ;;
+    public) public_file ;;
+    key) key_file ;;
+    data) data_folder ;;
+    journal) unit_log "$path" "$inside" ;;
+    log) file_log "$path" ;;
+    container)
+      case $path in docker | podman) say log "$inside" container; as_owner "$from" "$path" logs --tail @LOG_LINES@ "$inside" 2>&1 | packed ;; esac ;;
+    kernel) kernel_log ;;
+    end) break ;;
+  esac
+done
+
+# --- as the service's user
+if [ "$me" = 0 ] && [ -n "$uid" ] && [ "$uid" != 0 ]; then
+  walk='@WALK@'
+  if setpriv --reuid="$uid" --regid="$gid" --clear-groups true 2>/dev/null; then
+    if [ -n "$groups" ]; then with=--groups=$groups; else with=--init-groups; fi
+    try() { setpriv --reuid="$uid" --regid="$gid" "$with" /bin/sh -c "$walk" 2>/dev/null; }
+  else try() { su -s /bin/sh "$user" -c "$walk" 2>/dev/null; }; fi
+  # tell FROM: prints the denied paths with mode, owner and SELinux label.
+  tell() {
+    while IFS=$TAB read -r key path which; do
+      case $key in denied) ;; tried) say tried "$user"; continue ;; *) continue ;; esac
+      case $which in .*) which=$1${which#.} ;; esac
+      label=
+      [ ! -d /sys/fs/selinux ] || label=$(ls -Zd "$which" 2>/dev/null | sed 's/ .*//')
+      say denied "$path" "$which" "$(stat -c '%a %U:%G' "$which" 2>/dev/null)" "$label"
+    done
+  }
+  [ -n "$mounted" ] || { printf '%s\n' "$walked" | sed 1d | try && echo tried; } | tell ''
+  printf '%s\n' "$mounted" | sed 1d | cut -f1 | sort -u | while IFS= read -r from; do
+    ( cd "$from" && printf '%s\n' "$mounted" | while IFS=$TAB read -r own rest; do [ "$own" != "$from" ] || printf '%s\n' "$rest"; done | try && echo tried ) | tell "$from"
+  done
+fi
+say end ''

@@ -1,0 +1,28 @@
+## `mount_image` sets `tools` to the programs in the image of the member's static pod. The container runtime resolves its name: its folders
+## also hold the files of every other container. A host without a manifest uses `$profile_image`, else the newest official image that it has.
+
+mount_image() {
+  image=$(sed -n 's/^[ -]*image: *"\{0,1\}\([a-z0-9][A-Za-z0-9._:/@-]*\).*/\1/p' /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd-wizard/etcd.yaml 2>/dev/null | head -n 1)
+  image=${image:-${profile_image-}}
+  if images=$(ctr -n k8s.io images list -q 2>/dev/null); then
+    # containerd knows an image with a digest by that digest alone.
+    case $image in *:*@*) image=${image%:*@*}@${image##*@} ;; esac
+    if [ -n "$image" ]; then image=$(printf '%s\n' "$images" | grep -x -F -e "$image" -e "docker.io/$image" | head -n 1)
+    else image=$(printf '%s\n' "$images" | grep '^registry\.k8s\.io/etcd:' | sort -V | tail -n 1); fi
+    [ -n "$image" ] && mounted=$(mktemp -d /run/etcd-wizard-image.XXXXXX) || return
+    snapshotter=$(containerd config dump 2>/dev/null | sed -n 's/^ *snapshotter = .\([a-z]\{1,\}\).$/\1/p' | head -n 1)
+    mounted_by=ctr snapshotter=${snapshotter:-overlayfs}
+    ctr -n k8s.io images mount --snapshotter "$snapshotter" "$image" "$mounted" >/dev/null 2>&1
+  elif [ -n "$image" ] && mounted=$(podman image mount "$image" 2>/dev/null); then
+    # CRI-O shares its images with podman.
+    mounted_by=podman
+  else return; fi
+  ! has "$mounted/usr/local/bin" || tools=$mounted/usr/local/bin isolated=yes
+}
+# Opened programs stay usable.
+unmount_image() {
+  case $mounted_by in
+    ctr) umount -l "$mounted"; ctr -n k8s.io images unmount --snapshotter "$snapshotter" --rm "$mounted"; rmdir "$mounted" ;;
+    podman) podman image unmount "$image" ;;
+  esac >/dev/null 2>&1
+}

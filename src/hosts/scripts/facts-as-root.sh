@@ -1,0 +1,32 @@
+## Takes the input of boot.sh: facts.sh, then its questions. $1 is `plain` to keep the current privileges, $2 boot.sh, $3 the same for sudo and doas,
+## which replace the PATH. The clock comes first, since its arrival is timed.
+
+printf '\n@etcd-wizard-clock %s\n' "$(date +%s%N)"
+boot=$2 elevated_boot=$3
+input=$(cat)
+id=$(LC_ALL=C id)
+# look HOW COMMAND...: runs FACTS_SCRIPT under that command. Its report leaves in one piece, since every line would be an SSH packet.
+look() {
+  printf '\n@etcd-wizard-look %s %s\n' "$1" "$id"
+  shift
+  [ $# -eq 0 ] && loader=$boot || loader=$elevated_boot
+  report=$(printf '%s\n' "$input" | "$@" sh -c "$loader")
+  set -- $?
+  printf '%s\n' "$report"
+  return "$1"
+}
+case $id in
+  'uid=0('*) look root; exit ;;
+esac
+how=none
+if [ "$1" != plain ]; then
+  # FACTS_SCRIPT exits with 42. Any other status means that it did not run.
+  if command -v sudo >/dev/null; then
+    look sudo sudo -n; [ $? -eq 42 ] && exit 42
+  fi
+  if command -v doas >/dev/null; then
+    look doas doas -n; [ $? -eq 42 ] && exit 42
+  fi
+  command -v sudo >/dev/null && how=sudo-password
+fi 2>/dev/null
+look $how

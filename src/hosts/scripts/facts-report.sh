@@ -1,0 +1,218 @@
+## Finds the values of each field of FactQuestions in `asked_FIELD`, one a line.
+exec </dev/null
+while read -r key uid rest && [ "$key" != Uid: ]; do :; done </proc/self/status
+# First: a run that ends after this may have changed what follows.
+[ -e @LOCK_PATH@ ] || say released "$(last_release @LOCK_PATH@)"
+
+# --- the machine
+machine=$(uname -m)
+say arch "$machine"
+read -r line </proc/sys/kernel/hostname && say hostname "$line"
+read -r line </proc/sys/kernel/osrelease && say kernel "$line"
+for path in /etc/machine-id /var/lib/dbus/machine-id; do
+  [ -s "$path" ] && read -r line <"$path" && { say machineid "$line"; break; }
+done
+distribution=
+os=/etc/os-release
+[ -e "$os" ] || os=/usr/lib/os-release
+[ -r "$os" ] && while read -r line; do
+  case $line in ID=* | ID_LIKE=*) distribution="$distribution ${line#*=}" ;; esac
+  case $line in ID=* | VERSION_ID=* | PRETTY_NAME=*) say os "${line%%=*}" "${line#*=}" ;; esac
+done <"$os"
+bits=64
+[ "$(dd if=/bin/sh bs=1 skip=4 count=1 2>/dev/null)" = "$(printf '\001')" ] && bits=32
+say bits "$bits"
+# On unsupported architectures etcd exits at once, even with --version.
+case $machine-$bits in
+  aarch64-64 | arm64-64) ETCD_UNSUPPORTED_ARCH=arm64 ;;
+  aarch64-32 | arm*) ETCD_UNSUPPORTED_ARCH=arm ;;
+  i?86-* | x86_64-32) ETCD_UNSUPPORTED_ARCH=386 ;;
+  riscv64-*) ETCD_UNSUPPORTED_ARCH=riscv64 ;;
+  *) ETCD_UNSUPPORTED_ARCH= ;;
+esac
+[ -z "$ETCD_UNSUPPORTED_ARCH" ] || export ETCD_UNSUPPORTED_ARCH
+within='timeout 10'
+has timeout || within=
+# Not the folders in /sys: a container (LXC) sees those of processors that it may not use.
+say cores "$(grep -c '^processor.*:' /proc/cpuinfo)"
+while read -r key value unit; do
+  [ "$key" = MemTotal: ] && { say memory "$value"; break; }
+done </proc/meminfo
+. ./memory-cgroup.sh
+id -u etcd >/dev/null 2>&1 && say etcduser yes
+
+if [ -d /run/systemd/system ]; then say init systemd
+elif [ -d /run/openrc ]; then say init openrc
+else say init other; fi
+
+. ./facts-hardware-addresses.sh
+. ./facts-hardware-sources.sh
+
+. ./discovery-processes.sh
+# --- processes: etcd, and what keeps the clock right
+IFS=' ' read -r uptime rest </proc/uptime && say uptime "$uptime"
+timekeeper= timepid= firewall= kubelets= k3s=
+set +f
+for dir in /proc/[0-9]*; do
+  { read -r comm <"$dir/comm"; } 2>/dev/null || continue
+  case $comm in
+    systemd-timesyn) timekeeper=systemd-timesyncd timepid=${dir#/proc/} ;;
+    chronyd | ntpd | openntpd) timekeeper=$comm timepid=${dir#/proc/} ;;
+    ntp-daemon) timekeeper=ntpd-rs timepid=${dir#/proc/} ;;
+    firewalld) firewall=firewalld ;;
+    kubelet) kubelets=$kubelets$NL${dir#/proc/} ;;
+    k3s-server) k3s=${dir#/proc/} ;;
+    etcdctl* | etcdutl* | etcd-wizard*) ;;
+    etcd | etcd-* | etcd.*) etcd_process ;;
+  esac
+done
+set -f
+. ./time-service.sh
+[ -z "$firewall" ] || say firewall "$firewall"
+[ -r /sys/fs/selinux/enforce ] && read -r line </sys/fs/selinux/enforce && say selinux "$line"
+
+if has ss; then lines ss "$(ss -ltnp 2>/dev/null | head -n 500)"
+elif has netstat; then netstat -ltnp 2>/dev/null | head -n 500 | prefixed netstat
+else grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 2>/dev/null | head -n 500 | prefixed proctcp; fi
+
+# --- file systems: of the nearest ancestor that exists
+IFS=$NL
+set --
+for path in $asked_mounts; do
+  found=$path
+  while [ ! -d "$found" ]; do found=${found%/*}; found=${found:-/}; done
+  # A real name with a line break could imitate other records.
+  cd -P -- "$found" 2>/dev/null && case $PWD in *"$NL"* | *"$TAB"*) ;; *) found=$PWD ;; esac
+  say mount "$path" "$found"
+  set -- "$@" "$found"
+done
+cd /
+if [ $# -gt 0 ]; then
+  stat -f -c "fs$TAB%S$TAB%b$TAB%a$TAB%T$TAB%n" -- "$@" 2>/dev/null
+. ./sd-cards.sh
+. ./is-read-only.sh
+  for found in "$@"; do ! is_read_only "$found" || say readonly "$found"; done
+  # Not `read`, which takes single bytes: a host with containers has hundreds of lines.
+  mounted=$(cat /proc/mounts)
+  for line in $mounted; do
+    IFS=' '; set -- $line; IFS=$NL
+    source=$1 point=$2 type=$3
+    case $type in proc | sysfs | cgroup* | devpts | mqueue | debugfs | tracefs | securityfs | pstore | bpf | nsfs) continue ;; esac
+    say mounted "$point" "$type" "$source"
+  done
+fi
+
+# --- files
+. ./hosts-template.sh
+IFS=$NL links= count=0
+set --
+for path in $asked_files $asked_secrets $asked_paths; do
+  [ ! -h "$path" ] || links=$links$NL$path count=$((count + 1))
+  if [ -e "$path" ] || [ -h "$path" ]; then set -- "$@" "$path"; elif hidden "$path"; then say denied "$path"; fi
+done
+for path in $asked_dataDirs; do
+  if [ -d "$path" ]; then set -- "$@" "$path"; elif hidden "$path"; then say denied "$path"; fi
+done
+stats= large=$NL
+[ $# -eq 0 ] || stats=$(stat -L -c "$TAB%n$TAB%a$TAB%U$TAB%G$TAB%s$TAB%F$TAB%Z" -- "$@" 2>/dev/null)
+for line in $stats; do
+  printf 'stat%s\n' "$line"
+  size=${line%"$TAB"*"$TAB"*}; size=${size##*"$TAB"}
+  [ "$size" -le 262144 ] || { line=${line#?}; large=$large${line%%"$TAB"*}$NL; }
+done
+if [ -n "$links" ]; then
+  # One process for all. A target with a line break or tab, or a readlink for one file only, needs one for each.
+  targets=$(readlink -- $links 2>/dev/null)
+  case $targets in *"$TAB"*) targets= ;; esac
+  set -- $targets
+  for path in $links; do
+    if [ $# -eq $count ]; then target=$1 count=$((count - 1)); shift
+    else target=$(readlink -- "$path"; echo .) target=${target%??}; fi
+    case $target in *"$TAB"* | *"$NL"*) say link "$path"; printf '%s' "$target" | base64 ;; *) say link "$path" "$target" ;; esac
+  done
+fi
+set --
+for path in $asked_files $asked_secrets; do
+  [ -f "$path" ] || continue
+  if [ -r "$path" ]; then set -- "$@" "$path"; else say denied "$path"; fi
+done
+sums=
+[ $# -eq 0 ] || sums=$(sha256sum -- "$@" 2>/dev/null)
+lines sum "$sums"
+for path in $asked_files; do
+  case $large in *"$NL$path$NL"*) continue ;; esac
+  if [ -f "$path" ] && [ -r "$path" ]; then say content "$path"; base64 <"$path"; fi
+done
+if [ -n "$asked_publicKeys" ] && has openssl; then
+  for path in $asked_secrets; do
+    if [ -f "$path" ] && [ -r "$path" ]; then
+      sum=$sums$NL; sum=${sum%%"  $path$NL"*}; sum=${sum##*"$NL"}
+      case $asked_knownKeys$NL in *"$NL$sum$NL"*) continue ;; esac
+      say publickey "$path"
+      # OpenSSL 3 would also read other formats, which etcd does not.
+      openssl pkey -inform PEM -in "$path" -passin pass: -pubout -outform DER 2>/dev/null | base64
+    fi
+  done
+fi
+if [ -n "$asked_replaced" ]; then
+  set +f
+  keys=$(find $asked_replaced -type f \( -name '*-key.pem' -o -name '*.key' \) 2>/dev/null)
+  set -f
+  lines replaced "$keys"
+fi
+for path in $asked_dataDirs; do
+  [ -d "$path" ] || continue
+  if [ ! -r "$path" ] || [ ! -x "$path" ]; then say denied "$path"; continue; fi
+  empty=yes wal=no
+  set +f
+  # The root of a file system of its own has a lost+found. Temporary files of a killed run are no data.
+  for entry in "$path"/* "$path"/.[!.]*; do
+    case $entry in */lost+found | */.etcd-wizard.*) ;; *) [ -e "$entry" ] && { empty=no; break; } ;; esac
+  done
+  # A log that lies apart from the data is in its folder itself.
+  for entry in "$path"/member/wal/*.wal "$path"/*.wal; do [ -e "$entry" ] && { wal=yes; break; }; done
+  set -f
+  say datadir "$path" "$empty" "$wal"
+done
+
+. ./discovery-services.sh
+if [ -n "$asked_discover" ]; then
+. ./discovery.sh
+fi
+. ./discovery-texts.sh
+
+# --- etcd and its package: large programs, which run in parallel with the name lookups
+. ./package-manager.sh
+
+etcd=$(locate etcd) etcdctl= named=
+[ -z "$asked_etcdctl" ] || etcdctl=$(locate etcdctl)
+IFS=$NL
+for path in $asked_programs; do
+  [ -f "$path" ] && [ -x "$path" ] || continue
+  etcd=$path named=yes
+  break
+done
+IFS=' '
+. ./name-lookups.sh
+answers=$(
+  if [ -n "$named" ]; then version_of "$etcd" | sed 's/^/etcd Version: /' | prefixed etcdversion &
+  elif [ -n "$etcd" ] && [ "$etcd" = "$known_exe" ]; then printf 'etcdversion\tetcd Version: %s\n' "$known_version"
+  elif [ -n "$etcd" ]; then lines etcdversion "$(ask_program "$etcd" --version 2>&1 | head -n 5)" & fi
+  [ -z "$etcdctl" ] || lines etcdctlversion "$(export ETCDCTL_API=3; ask_program "$etcdctl" version 2>&1 | head -n 5)" &
+. ./package-of-etcd.sh
+
+  IFS=$NL
+  for name in $asked_names; do IFS=' '; resolve "$name" & done
+  IFS=$NL
+  for name in ${hosts_template:+$asked_names}; do IFS=' '; resolve_in_dns "$name" & done
+  IFS=$NL
+  for address in $asked_reverse; do IFS=' '; reverse "$address" & done
+  wait
+)
+[ -z "$etcd" ] || say etcd "$etcd"
+[ -z "$etcdctl" ] || say etcdctl "$etcdctl"
+! locate etcdutl >/dev/null || say etcdutl there
+kubelet=$(locate kubelet) && say kubelet "$kubelet"
+printf '%s\n' "$answers"
+say end ''
+exit 42

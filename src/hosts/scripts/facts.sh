@@ -1,0 +1,20 @@
+# shellcheck disable=SC2154 # The generated cases set the variables asked_*.
+. ./shell-helpers.sh
+. ./locate.sh
+. ./last-release.sh
+. ./hidden.sh
+. ./may-read.sh
+. ./placed.sh
+. ./as-owner.sh
+. ./ask-program.sh
+. ./starts-at-boot.sh
+
+set -f
+
+printf '@etcd-wizard-facts\n'
+while IFS=$TAB read -r kind value && [ "$kind" != end ]; do
+  case $kind in
+@KIND_CASES@
+  esac
+done
+. ./facts-report.sh

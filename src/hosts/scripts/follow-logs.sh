@@ -1,0 +1,55 @@
+## Prints the rejected connections that etcd logs from now on, for `$1` seconds. Input: the `journal`, `log` and `container` lines of
+## doctor-files.ts. Output: `ready<tab>COUNT` with the number of readable logs, then `line<tab>TEXT`.
+##
+## It polls instead of running `journalctl -f` or `tail -F`: under sudo no signal from the SSH session would reach those. This loop
+## writes every second, so it ends as soon as its output is closed.
+. ./shell-helpers.sh
+. ./as-owner.sh
+
+set -f
+left=$1
+rejections() { grep -a -E 'rejected connection|TLS handshake error|^-- cursor: ' | tail -n 100 | cut -c 1-4000; }
+report() { sed -e '/^-- cursor: /d' -e "s/^/line$TAB/" >&4; }
+# Each poll_* reports what was logged after the position $at ("new" in the first round), and moves it. It fails for an unreadable log.
+poll_journal() {
+  has journalctl || return 1
+  case $at in new) since=--lines=1 ;; empty) since=--lines=100 ;; *) since=--after-cursor=$at ;; esac
+  found=$(journalctl --no-pager -q -o cat --show-cursor -u "$name" "$since" 2>/dev/null | rejections)
+  [ "$at" = new ] || printf '%s\n' "$found" | report
+  case $found in
+    *'-- cursor: '*) at=${found##*-- cursor: } ;;
+    *) [ "$at" != new ] || { at=empty; [ "$(id -u)" = 0 ]; } ;;
+  esac
+}
+poll_file() {
+  case $name in *'*'*) set +f; file=$(ls -1t -- $name 2>/dev/null | head -n 1); set -f ;; *) file=$name ;; esac
+  # During a rotation the file is missing for a moment.
+  [ -f "$file" ] && [ -r "$file" ] && now=$(stat -L -c %i:%s "$file") || { [ "$at" != new ]; return; }
+  if [ "$at" != new ]; then
+    from=${at#*:}
+    [ "${at%:*}" = "${now%:*}" ] && [ "$from" -le "${now#*:}" ] || from=0
+    tail -c "+$((from + 1))" "$file" | head -c "$((${now#*:} - from))" | rejections | report
+  fi
+  at=$now
+}
+poll_container() {
+  case $name in docker | podman) ;; *) return 1 ;; esac
+  now=$(date +%s)
+  if [ "$at" = new ]; then as_owner "$owner" "$name" logs --tail 1 "$container" >/dev/null 2>&1 || return 1
+  else as_owner "$owner" "$name" logs --since "$at" "$container" 2>&1 | rejections | report; fi
+  at=$now
+}
+poll() {
+  while IFS=$TAB read -r at kind name container owner; do
+    case $kind in journal) poll_journal ;; log) poll_file ;; container) poll_container ;; *) false ;; esac </dev/null &&
+      say "$at" "$kind" "$name" "$container" "$owner"
+  done
+}
+exec 4>&1
+logs=$(prefixed new | poll)
+say ready "$(printf '%s' "$logs" | grep -c .)"
+while [ -n "$logs" ] && [ "$left" -gt 0 ] && say tick ''; do
+  sleep 1
+  logs=$(printf '%s\n' "$logs" | poll)
+  left=$((left - 1))
+done

@@ -1,0 +1,25 @@
+## Part of the facts script, whose functions and variables it uses.
+## If /etc/hosts is asked for and cloud-init rewrites it at every boot, sets `hosts_template` and adds it to the files to report.
+## Its link status.json shows that it ran at this boot. It records its merged settings from version 23.2 on; before that only the header
+## of /etc/hosts shows them.
+
+hosts_template=
+is_rewritten() {
+  case $asked_files$NL in *"$NL/etc/hosts$NL"*) ;; *) return 1 ;; esac
+  [ -h /run/cloud-init/status.json ] && [ ! -e /etc/cloud/cloud-init.disabled ] || return 1
+  set -- /run/cloud-init/combined-cloud-config.json
+  if [ -r "$1" ]; then grep -qiE '"manage_etc_hosts": *"?(true|template|yes|on|1)' "$1"
+  else grep -qi "manage_etc_hosts. as True" /etc/hosts; fi
+}
+if is_rewritten 2>/dev/null; then
+  IFS=" \"'"
+  for family in $distribution; do
+    case $family in fedora | rhel | centos) family=redhat ;; esac
+    [ -f "/etc/cloud/templates/hosts.$family.tmpl" ] || continue
+    hosts_template=/etc/cloud/templates/hosts.$family.tmpl
+    asked_files=$asked_files$NL$hosts_template
+    say hoststemplate "$hosts_template"
+    break
+  done
+  IFS=$NL
+fi

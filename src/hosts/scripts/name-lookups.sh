@@ -1,0 +1,31 @@
+## Part of the facts script, whose functions and variables it uses.
+## `resolve NAME` prints addresses, `reverse ADDRESS` names. Without getent the hosts file comes first, then DNS.
+. ./in-dns.sh
+resolve() {
+  if has getent; then
+    $within getent ahosts "$1" 2>/dev/null | while read -r address type rest; do
+      case $type in STREAM*) say address "$1" "$address" ;; esac
+    done
+    return
+  fi
+  IFS=" $TAB"
+  while read -r address words; do
+    for word in ${words%%#*}; do case $word$address in "$1#"*) ;; "$1$address") say address "$1" "$address" ;; esac; done
+  done </etc/hosts
+  has nslookup && $within nslookup "$1" 2>/dev/null | sed -n -e '1,/^Name/d' -e 's/^Address[^:]*: *\([0-9a-fA-F.:]*\).*/\1/p' |
+    while read -r address; do say address "$1" "$address"; done
+}
+reverse() {
+  if has getent; then
+    $within getent hosts "$1" 2>/dev/null | while read -r address rest; do
+      for name in $rest; do say reverse "$1" "$name"; done
+    done
+    return
+  fi
+  IFS=" $TAB"
+  while read -r address rest; do
+    [ "$address" = "$1" ] && for name in ${rest%%#*}; do say reverse "$1" "$name"; done
+  done </etc/hosts
+  has nslookup && $within nslookup "$1" 2>/dev/null | sed -n 's/.*name = *//p' |
+    while read -r name; do say reverse "$1" "$name"; done
+}

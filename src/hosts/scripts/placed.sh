@@ -1,0 +1,31 @@
+## `placed INNER`: sets `place` to the host's path of a container's path. `mounts` has `INSIDE<tab>OUTSIDE` a line, the longest first;
+## `roots` the layers of its root folder, the uppermost first. Links are resolved within the container, so that they cannot lead to files of
+## the host that are not mounted into it.
+
+outside() {
+  OLD=$IFS; IFS=$NL
+  for line in $mounts; do
+    case $1/ in "${line%%"$TAB"*}"/*) IFS=$OLD; place=${line#*"$TAB"}${1#"${line%%"$TAB"*}"}; return ;; esac
+  done
+  place=
+  for line in $roots; do
+    place=$line$1
+    if [ -e "$place" ] || [ -h "$place" ]; then break; fi
+  done
+  IFS=$OLD
+}
+placed() {
+  inner= rest=$1 links=0
+  while [ -n "$rest" ]; do
+    rest=${rest#/} part=${rest%%/*}
+    case $rest in */*) rest=/${rest#*/} ;; *) rest= ;; esac
+    case $part in '' | .) continue ;; ..) inner=${inner%/*}; continue ;; esac
+    outside "$inner/$part"
+    if [ -h "$place" ] && [ $links -lt 40 ]; then
+      links=$((links + 1)) to=$(readlink "$place")
+      case $to in /*) inner= ;; esac
+      rest=/$to$rest
+    else inner=$inner/$part; fi
+  done
+  outside "${inner:-/}"
+}

@@ -1,0 +1,27 @@
+## Part of the facts script, whose functions and variables it uses.
+## The time service, whether it has reached its servers, and its unit; if none runs, the unit of an installed one. Debian's ntpsec and
+## openntpd both run as ntpd.
+
+synchronised=
+case $timekeeper in
+  systemd-timesyncd) [ -e /run/systemd/timesync/synchronized ] && synchronised=yes || synchronised=no ;;
+  chronyd) has chronyc && case $(chronyc -n tracking 2>/dev/null) in *'Leap status'*Normal*) synchronised=yes ;; *'Leap status'*) synchronised=no ;; esac ;;
+esac
+timeunit=
+if [ -d /run/systemd/system ]; then
+  [ -z "$timepid" ] || while IFS=: read -r number controllers group; do
+    group=${group##*/}
+    case $group in *.service) timeunit=${group%.service} ;; esac
+  done <"/proc/$timepid/cgroup" 2>/dev/null
+  found=/lib/systemd/system/ ending=.service
+else
+  found=/etc/init.d/ ending=
+fi
+IFS=' '
+for name in systemd-timesyncd chronyd chrony ntpsec openntpd ntpd-rs ntpd ntp; do
+  [ -z "$timeunit" ] && [ -e "$found$name$ending" ] || continue
+  [ -z "$timekeeper" ] || [ -e "/run/openrc/started/$name" ] || continue
+  timeunit=$name
+done
+IFS=$NL
+say timekeeper "$timekeeper" "$synchronised" "$timeunit"

@@ -1,0 +1,2 @@
+## `to_number TEXT`: prints TEXT if it is a decimal number, else 0. Shell arithmetic evaluates whatever it is given.
+to_number() { case $1 in '' | *[!0-9]* | 0* | ?????????????*) echo 0 ;; *) printf '%s\n' "$1" ;; esac; }

@@ -1,0 +1,14 @@
+## `seconds DATE`: also in busybox, whose date cannot read what openssl prints.
+# seconds DATE: openssl's "Dec  5 08:09:10 2026 GMT" since 1970. Years begin in March here, so that leap days come last.
+seconds() {
+  set -- $1
+  year=$4
+  case $1 in
+    Mar) month=0 ;; Apr) month=1 ;; May) month=2 ;; Jun) month=3 ;; Jul) month=4 ;; Aug) month=5 ;; Sep) month=6 ;;
+    Oct) month=7 ;; Nov) month=8 ;; Dec) month=9 ;; Jan) month=10 year=$((year - 1)) ;; *) month=11 year=$((year - 1)) ;;
+  esac
+  hour=${3%%:*} minute=${3#*:}
+  minute=${minute%%:*}
+  days=$((365 * year + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + $2 - 719469))
+  printf '%s\n' $(((days * 24 + ${hour#0}) * 60 * 60 + ${minute#0} * 60))
+}

@@ -1,0 +1,157 @@
+#!/bin/sh
+# shellcheck disable=SC2154 # Variables come from the file `settings`.
+# Written by etcd-wizard. Looks after the members of this host's cluster, and writes to its owner when one needs help.
+set -u
+umask 077
+LC_ALL=C; export LC_ALL
+@FIXED_PATH@
+cd @NOTIFY_FOLDER@ || exit 1
+. ./settings
+here=$PWD how=${1-} now=$(date +%s)
+# In memory: a full or broken disk must not keep the host from writing, and an SD card has only so many writes.
+run=@NOTIFY_MEMORY@
+mkdir -p "$run"
+for file in state unsent; do [ -e "$run/$file" ] || cat "$file" >"$run/$file" 2>/dev/null; done
+
+# report STATE TEXT: for etcd-wizard and for the journal. Copies outlive a boot.
+report() {
+  [ -n "${changed-}" ] || [ -z "$(find last -mmin -55 2>/dev/null)" ] || ! grep -q "^$1 " last || return 0
+  printf '%s %s %s\n' "$1" "$now" "$2" >"$run/last"
+  for file in state unsent last; do cat "$run/$file" >"$file.new" && mv -f "$file.new" "$file"; done 2>/dev/null
+  chmod 644 last
+  [ "$1" != ok ] || return 0
+  if [ -n "${INVOCATION_ID-}" ]; then printf '<4>%s\n' "$2" >&2; else printf '%s\n' "$2" >&2; logger -t @NOTIFY_UNIT@ -- "$2" 2>/dev/null; fi
+}
+fail() { report unready "$1"; [ "$how" != first ]; exit; }
+
+. ./send-alerts.sh
+
+# finish: sends what waits, checks the login when that is due, and reports.
+finish() {
+  while [ -s "$run/unsent" ]; do
+    # Discord takes 2000 characters at once, ntfy 4096 bytes.
+    awk '{ size += length($0) + 1 } NR > 1 && size > 1800 { exit } { print }' "$run/unsent" >"$run/part"
+    send "$run/part" || { report failed "The service for messages does not take any: $(why)."; exit 0; }
+    tail -n "+$(($(wc -l <"$run/part") + 1))" "$run/unsent" >"$run/left" && mv -f "$run/left" "$run/unsent" || exit 1
+    : >"$run/login"
+    changed=yes
+  done
+  # The file has the error of the last check. Mail servers ban clients that fail to log in too often.
+  if [ -s "$run/login" ]; then minutes=30; else minutes=1440; fi
+  if [ -z "$(find "$run/login" -mmin -$minutes 2>/dev/null)" ]; then
+    check_login && : >"$run/login" || printf 'The login to the alert service failed: %s.\n' "$(why)" >"$run/login"
+  fi
+  if [ -s "$run/login" ]; then report failed "$(cat "$run/login")"; else report ok "$1"; fi
+  exit 0
+}
+
+. ./is-busy.sh
+if [ "$how" = first ]; then changed=yes; elif is_busy; then exit 0; fi
+# After a setup that failed it tries the same again: without a message that arrived nothing shows that it can write.
+if [ "$how" = first ] || grep -q '^unready ' last 2>/dev/null; then
+  for program_needed in curl openssl; do command -v $program_needed >/dev/null || fail "$program_needed is not installed there"; done
+  . ./has-cron.sh
+  has_cron || fail 'No cron runs here, so nothing would be noticed. On Alpine: rc-update add crond; rc-service crond start'
+  # Once for each way, and not again with each new version of this script.
+  proof=$(printf '%s\n' "$service ${url-} ${topic-} ${to-} ${program-}" | cat - secret | cksum)
+  # Earlier versions took a redirect for a delivery. For the other services the login check finds that.
+  [ "$service" != webhook ] || proof="$proof 2xx"
+  rm -f "$run/login"
+  if [ "$(cat tested 2>/dev/null)" != "$proof" ]; then
+    { printf "$say_test\n" "$me"; printf '%s\n' "$say_more"; } >"$run/test"
+    send "$run/test" || fail "The test message could not be sent: $(why)."
+    printf '%s\n' "$proof" >tested
+    : >"$run/login"
+  fi
+  changed=yes
+  finish 'The way was tested.'
+fi
+
+. ./to-seconds.sh
+. ./to-number.sh
+. ./is-read-only.sh
+. ./find-cause.sh
+ask() { curl -q -g -s --noproxy '*' --cacert "$ca" --cert "$cert" --key "$key" "$@"; }
+# has_health URL QUERY VALUE
+has_health() { case $(ask --max-time 3 "$1/health?serializable=true$2") in *'"health":"'$3*) ;; *) false ;; esac; }
+# find_alarm URL: etcd 3.4 does not name the alarm, but can be told to ignore it.
+find_alarm() {
+  if ! has_health "$1" '' false; then echo -
+  elif has_health "$1" '&exclude=NOSPACE' true; then echo NOSPACE
+  elif has_health "$1" '&exclude=NOSPACE&exclude=CORRUPT' true; then echo CORRUPT
+  else echo -; fi
+}
+# look NAME URL: a line about a member, as the judge below reads it.
+look() {
+  dates=$(timeout 5 openssl s_client -connect "${2#*//}" -cert "$cert" -key "$key" </dev/null 2>/dev/null | openssl x509 -noout -dates 2>/dev/null)
+  end=${dates#*notAfter=} expiry=
+  if [ -n "$dates" ]; then
+    from=${dates%%notAfter=*} until=$(seconds "$end")
+    from=$(seconds "${from#*=}")
+    # Certificates that live for hours or days are late in their last quarter.
+    [ $((until - now)) -gt 2592000 ] || [ $(((until - now) * 4)) -gt $((until - from)) ] || expiry=$end
+  fi
+  ask --max-time 10 -w '\n@ %{http_code} %{time_total}\n' "$2/metrics" |
+    awk -v name="$1" -v now="$now" -v expiry="$expiry" -v alarm="$(find_alarm "$2")" '
+      /^etcd_server_has_leader / { leader = $2 }
+      /^etcd_server_version\{/ { split($0, quoted, "\""); if (quoted[2] ~ /^[0-9][0-9A-Za-z.+-]*$/) version = quoted[2] }
+      /^etcd_mvcc_db_total_size_in_bytes / { size = $2 }
+      /^etcd_server_quota_backend_bytes / { quota = $2 }
+      /^process_start_time_seconds / { start = $2 }
+      /^@ / { rank = $2 != "000" ? (now - start > 900 ? 3 : 2) : ($3 < 2) }
+      END { print "member", name, rank + 0, leader + 0, (version == "" ? "-" : version), int(100 * size / (quota ? quota : size + 1)), int(start), alarm, expiry }'
+}
+for member in $members; do look "${member%%=*}" "${member#*=}" >"$run/look.${member%%=*}" & done
+wait
+
+# own: problems that only this host can see.
+own() {
+  for folder in $folders; do
+    # shellcheck disable=SC2046 # Splits the output into fields.
+    set -- $(df -Pk "$folder" 2>/dev/null | tail -n 1)
+    [ $# -ge 6 ] || continue
+    [ "${5%\%}" -lt 90 ] || printf '%s\n' "own disk $me $folder: $5"
+    ! is_read_only "$folder" || printf '%s\n' "own frozen $me $folder $(disk_cause)"
+  done
+  read -r state _ text <../renewal/last && [ "$state" = failed ] && printf '%s\n' "own renewal $me $text"
+  [ -e ../snapshots/settings ] && (
+    . ../snapshots/settings
+    { read -r state at text; read -r _ saved _; } <../snapshots/last
+    [ "$state" != ok ] || saved=${saved:-$at}
+    [ $((now - $(to_number "$saved"))) -le $((2 * every + @GRACE_SNAPSHOT@)) ] || printf '%s\n' "own snapshot $me $text"
+    state= copied=
+    { read -r _ state _ text; read -r _ copied _; } <../snapshots/copied
+    case ${copy_to:+$state} in failed | unready) ;; *) exit ;; esac
+    # Others may have copied for an interval before this host hears of it.
+    [ $((now - $(to_number "$copied"))) -gt $((2 * every + @GRACE_COPY@)) ] || exit
+    # A disk is at one host. Any other place fails for all of them, and one writes.
+    case $copy_to in /*) kind=diskcopy ;; *) kind=copy ;; esac
+    printf '%s\n' "own $kind $cluster $me: $text"
+  )
+} 2>/dev/null
+{
+  grep -q '^member [^ ]* [23] 1 ' "$run/look.$me" || printf 'cause %s\n' "$(member_cause 2>/dev/null)"
+  for member in $members; do cat "$run/look.${member%%=*}"; done
+  own
+  printf '%s\n' "$faults"
+  cat "$run/state"
+} | awk -v me="$me" -v cluster="$cluster" -v now="$now" '@JUDGE@' >"$run/judged"
+grep '^state ' "$run/judged" >"$run/state"
+if grep -q -E '^(begin|over) ' "$run/judged"; then
+  grep -v '^state ' "$run/judged" | while read -r event kind name since detail; do
+    case $event in
+      works) printf "$say_works\n" "$kind${name:+ $name}${since:+ $since}${detail:+ $detail}"; continue ;;
+      stands) printf "$say_stands\n" "${kind:--}${name:+ $name}${since:+ $since}${detail:+ $detail}"; continue ;;
+    esac
+    case $kind in
+@KIND_CASES@
+      *) continue ;;
+    esac
+    said=$(printf "$say" "$name")
+    if [ "$event" = begin ]; then printf '%s\n' "$said${detail:+ $detail}"; else printf "$say_over\n" "$said"; fi
+    printf "$say_began\n" "$(date -d "@$since" '+%Y-%m-%d %H:%M')"
+    [ "$event" != begin ] || printf "$say_next\n" "$next"
+  done >>"$run/unsent"
+  changed=yes
+fi
+finish 'It watches the cluster.'

@@ -1,0 +1,41 @@
+## $1 file that lists what was added, $2 device, $3 the host's own old address or nothing, $4 source of connections to the peers, then for
+## each peer `OLD,PRESENT`. While the host has its old address, it dials its peers from that one, which its certificate has. The kernel
+## removes the address after an hour, and with it the routes that use it. A failure leaves nothing behind.
+file=$1 device=$2 own=$3 source=$4
+shift 4
+case $source in *:*) bits=128 flags=nodad ;; *) bits=32 flags= ;; esac
+restore() {
+  [ -f "$file" ] || return 0
+  while read -r line; do ip $line 2>/dev/null; done <"$file"
+  rm -f -- "$file"
+}
+fail() { printf '%s\n' "$1"; restore; exit 1; }
+command -v ip >/dev/null || fail @denied
+command -v ping >/dev/null || ping() { busybox ping "$@"; }
+had=$(grep -sxF "address del $own/$bits dev $device" "$file")
+restore
+[ -n "$own$*" ] || exit 0
+for peer in "$@"; do
+  case $(ip route get "${peer#*,}" 2>/dev/null) in *' via '*) fail @apart ;; esac
+done
+if [ -n "$own" ] && [ -z "$had" ]; then
+  # Another device may have it by now, elsewhere or on this network. That one answers ARP even if it drops pings.
+  ping -c 1 -W 1 "$own" >/dev/null 2>&1 && fail @taken
+  ip route replace "$own/$bits" dev "$device" || fail @denied
+  ping -c 1 -W 1 "$own" >/dev/null 2>&1
+  neighbour=$(ip neigh show "$own" dev "$device")
+  ip route del "$own/$bits" dev "$device"
+  case $neighbour in *lladdr*) fail @taken ;; esac
+fi
+umask 077
+if [ -n "$own" ]; then
+  printf '%s\n' "address del $own/$bits dev $device" >"$file"
+  ip address add "$own/$bits" dev "$device" valid_lft 3600 preferred_lft 3600 $flags 2>/dev/null ||
+    ip address add "$own/$bits" dev "$device" || fail @denied
+fi
+for peer in "$@"; do
+  for address in "${peer%,*}" ${own:+"${peer#*,}"}; do
+    printf '%s\n' "route del $address/$bits dev $device" >>"$file"
+    ip route replace "$address/$bits" dev "$device" src "$source" || fail @denied
+  done
+done

@@ -1,0 +1,34 @@
+set -u
+umask 022
+root=$1 name=$2 links=$3 backup=$4
+shift 4
+work=.etcd-wizard.$$
+# shellcheck disable=SC2115 # `work` is never empty.
+fail() { printf '%s\n' "@! $1" >&2; rm -rf -- "$root/$work" "$links/$work"; exit 70; }
+[ -x "$root/$name/etcd" ] || fail "$root/$name/etcd is not there"
+was=$(readlink "$root/current")
+rm -rf -- "$root"/.etcd-wizard.* "$links"/.etcd-wizard.*
+mkdir -p -- "$links" && mkdir -- "$root/$work" "$links/$work" || fail "$root and $links cannot be written to"
+new=
+for program in @PROGRAMS@; do
+  [ -e "$root/$name/$program" ] || continue
+  link=$links/$program
+  [ "$(readlink "$link")" = "$root/current/$program" ] && continue
+  if [ -e "$link" ] || [ -h "$link" ]; then
+    may=
+    for path in "$@"; do [ "$path" = "$link" ] && may=yes; done
+    [ -n "$may" ] || fail "$link is there, and is not etcd-wizard's"
+    if [ -d "$link" ] && [ ! -h "$link" ]; then fail "$link is a folder"; fi
+    (umask 077; mkdir -p -- "$backup$links") && cp -pP -- "$link" "$backup$links/" || fail "$link cannot be copied to $backup"
+  fi
+  ln -s -- "$root/current/$program" "$links/$work/$program" || fail "$links cannot be written to"
+  new="$new $program"
+done
+ln -s -- "$name" "$root/$work/current" && mv -f -- "$root/$work/current" "$root/" || fail "$root/current cannot be renamed"
+for program in $new; do mv -f -- "$links/$work/$program" "$links/" || fail "$links/$program cannot be renamed"; done
+rmdir -- "$root/$work" "$links/$work"
+sync -- "$root" "$links" 2>/dev/null || sync
+# The previous version stays: running members still use it.
+for old in "$root"/etcd-v*; do
+  case ${old##*/} in "$name" | "$was" | "$name.before") ;; *) rm -rf -- "$old" ;; esac
+done

@@ -1,0 +1,10 @@
+## Moving to another file system copies, which needs free space there. The nearest folder that exists decides.
+set -eu
+[ -e "$1" ] || exit 0
+[ ! -e "$2" ] || { printf '%s\n' "$2 is there already"; exit 1; }
+into=$2
+while [ ! -d "$into" ]; do into=${into%/*}; into=${into:-/}; done
+[ "$(stat -c %d -- "$1")" != "$(stat -c %d -- "$into")" ] || exit 0
+needed=$(du -sk -- "$1" | cut -f 1)
+free=$(df -Pk -- "$into" | sed -n '$s/^[^ ]* *[0-9]* *[0-9]* *\([0-9]*\).*/\1/p')
+[ "$needed" -lt "$free" ] || { printf '%s\n' "it needs $needed kB, and $into has $free kB free"; exit 1; }

@@ -1,0 +1,11 @@
+## Finds the process of our member by an argument, and prints its id.
+member() {
+  for dir in /proc/[0-9]*; do
+    { read -r comm <"$dir/comm"; } 2>/dev/null || continue
+    [ "$comm" = etcd ] || continue
+    if tr '\000' '\n' 2>/dev/null <"$dir/cmdline" | grep -qxF -e "$argument"; then
+      printf '%s\n' "${dir#/proc/}"
+      return
+    fi
+  done
+}

@@ -1,0 +1,42 @@
+## The kubelet ignores dot files, so it never sees an incomplete manifest. An etcd with wrong settings ends within a second. Whether a
+## running one joins its cluster is verified by dialling it.
+. ./kubelet-common.sh
+
+if [ "$(systemctl show -p NeedDaemonReload -- kubelet.service)" != NeedDaemonReload=no ]; then
+  systemctl daemon-reload && systemctl restart kubelet.service || exit 70
+fi
+if ! systemctl -q is-active kubelet.service; then
+  systemctl reset-failed kubelet.service 2>/dev/null
+  systemctl start kubelet.service || exit 70
+fi
+[ "$5" != restart ] || out
+if [ -e "$waiting" ]; then
+  # Logs of containers that start from now on are newer.
+  touch -- "$waiting"
+  mv -f -- "$waiting" "$folder/.etcd-wizard.manifest" && mv -f -- "$folder/.etcd-wizard.manifest" "$manifest" || exit 70
+  sync -- "$manifest" "$folder" 2>/dev/null || sync
+fi
+[ -e "$manifest" ] || exit 71
+# The kubelet numbers the logs of its attempts and keeps the last two. It pauses 10 seconds after the first, and longer each time.
+attempt() {
+  find /var/log/pods/kube-system_etcd-*/etcd -name '*.log' -newer "$manifest" 2>/dev/null |
+    sed 's/.*\/\([0-9]*\)[^/]*$/\1/' | sort -n | tail -n 1
+}
+seen= changes=0 first= ended=0
+while :; do
+  pid=$(member) number=$(attempt)
+  first=${first:-$number}
+  if [ -n "$pid" ] && [ "$pid" = "$seen" ]; then
+    exit 0
+  elif [ -n "$pid" ]; then
+    seen=$pid changes=$((changes + 1)) ended=0
+    [ "$changes" -lt 4 ] || exit 72
+  elif [ "${number:-0}" -gt "${first:-0}" ]; then
+    # A container has a log before it has a process.
+    ended=$((ended + 1))
+    [ "$ended" -lt 3 ] || exit 72
+  fi
+  ! late || exit 73
+  printf '%s\n' "kubelet: $(systemctl is-active kubelet.service), etcd $([ -n "$seen" ] && echo 'was started' || echo 'has not been started yet')"
+  sleep 1
+done

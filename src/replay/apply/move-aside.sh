@@ -1,0 +1,28 @@
+## Never deletes or overwrites. Of a mount point only the contents are moved. Both parent folders may belong to other accounts.
+set -eu
+fail() { printf '%s\n' "$1" >&2; exit 1; }
+. ../../hosts/scripts/enter.sh
+from=./${1##*/} to=${2##*/}
+[ -e "$1" ] || exit 0
+[ ! -e "$2" ] || fail "$2 is there already"
+enter_or_create "${2%/*}" 077 || exit 1
+exec 4<.
+device=$(stat -c %d .)
+free=$(df -Pk . | { read -r head; read -r source size used free rest; printf '%s\n' "$free"; })
+enter "${1%/*}"
+# On another file system it is copied, and half a copy helps nobody.
+if [ "$(stat -c %d "$from")" != "$device" ]; then
+  needed=$(du -sk "$from" | cut -f 1)
+  [ "${free:-0}" -gt "$needed" ] || fail "@! $free $needed"
+fi
+# Files of an overlay may have another device than their folder and are mounted nowhere.
+mounted() { [ -d "$1" ] && [ ! -h "$1" ] && [ "$(stat -c %d "$1")" != "$(stat -c %d .)" ]; }
+mounted "$from" || exec mv -T "$from" "/proc/self/fd/4/$to"
+enter "${2%/*}"
+fresh "$to"
+exec 4<.
+enter "$1"
+for entry in ./* ./.[!.]*; do
+  case $entry in ./lost+found | ./.etcd-wizard.disk) continue ;; esac
+  [ ! -e "$entry" ] && [ ! -h "$entry" ] || mv "$entry" /proc/self/fd/4/
+done

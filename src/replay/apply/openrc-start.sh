@@ -1,0 +1,28 @@
+## $3 `start` or `restart`, $4 seconds, $5 the service script. etcd does not notify OpenRC when it is ready. With wrong settings it
+## ends within two seconds and its supervisor restarts it. Whether a running one joins its cluster is verified by dialling it.
+## Exits: 71 no script, 72 etcd keeps ending, 73 start timed out.
+. ./openrc-common.sh
+
+limit=$4
+[ -x "$5" ] || exit 71
+began=$(date +%s)
+if [ "$3" = restart ] || [ "$(state)" != stopped ]; then halt || exit 70; fi
+rc-service --quiet -- "$service" start || exit 70
+seen= same=0 changes=0 absent=0
+while :; do
+  pid=$(member)
+  if [ -n "$pid" ] && [ "$pid" = "$seen" ]; then
+    same=$((same + 1))
+    [ "$same" -lt 2 ] || exit 0
+  elif [ -n "$pid" ]; then
+    seen=$pid same=0 changes=$((changes + 1))
+    [ "$changes" -lt 4 ] || exit 72
+  else
+    # It may end too soon to be seen, and is restarted every two seconds.
+    absent=$((absent + 1))
+    [ "$absent" -lt 6 ] || exit 72
+  fi
+  [ $(($(date +%s) - began)) -lt "$limit" ] || exit 73
+  printf '%s\n' "OpenRC: $(state), etcd $([ -n "$pid" ] && echo runs || echo 'does not run')"
+  sleep 1
+done

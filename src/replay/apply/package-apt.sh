@@ -1,0 +1,29 @@
+## apt asks nothing, and waits up to five minutes in all for its locks. By itself it waits only for dpkg's, not for those of its lists
+## and downloads, which cloud-init and the daily update hold soon after a boot. So `patiently` repeats a command that found a lock taken;
+## its relay reports that as "locked" beside the exit status.
+. ./package-alone.sh
+
+export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l APT_LISTCHANGES_FRONTEND=none
+exec 9</usr/bin/apt-get
+flock 9
+waits=100
+relay_locks() {
+  trap '' PIPE
+  while IFS= read -r line; do
+    case $line in
+      'E: Could not get lock'* | 'dpkg: error: '*' lock'*'another process'*) printf locked >&4; line="Waiting for cache lock: ${line#E: }" ;;
+      'N: Be aware that removing the lock'* | 'E: Unable to lock'* | 'E: Unable to acquire the dpkg'*) continue ;;
+    esac
+    printf '%s\n' "$line" 2>/dev/null
+  done
+}
+patiently() {
+  while :; do
+    result=$({ { "$@" </dev/null 2>&1 3>&- 4>&-; printf '(%s)' $? >&4; } | relay_locks >&3; } 4>&1)
+    case $result in *'(0)'*) return 0 ;; *locked*) ;; *) return 1 ;; esac
+    [ $((waits -= 1)) -gt 0 ] || { listened 'Gave up waiting for the lock.'; exit 1; }
+    sleep 3
+    listened '@waiting' || exit 1
+  done
+}
+apt() { patiently apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"; }

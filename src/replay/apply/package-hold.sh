@@ -1,0 +1,17 @@
+
+policy=/usr/sbin/policy-rc.d refusal=@REFUSAL@
+hold() {
+  if [ -d /run/systemd/system ] && [ -e /etc/systemd/system/etcd.service ]; then
+    mkdir -p "${refusal%/*}" && printf '[Unit]\nRefuseManualStart=yes\nRefuseManualStop=yes\n' >"$refusal" && systemctl daemon-reload
+  elif [ -d /run/systemd/system ]; then systemctl mask --runtime etcd.service >/dev/null 2>&1
+  elif [ -x /usr/bin/dpkg ] && [ ! -e "$policy" ]; then
+    printf '#!/bin/sh\n# Written by etcd-wizard while it installs etcd.\n[ "$1" != etcd ] || exit 101\n' >"$policy" && chmod 755 "$policy"
+  fi
+}
+release() {
+  if [ -e "$refusal" ]; then rm -f "$refusal"; systemctl daemon-reload
+  elif [ -d /run/systemd/system ]; then systemctl unmask --runtime etcd.service >/dev/null 2>&1
+  elif grep -q 'Written by etcd-wizard' "$policy" 2>/dev/null; then rm -f "$policy"; fi
+}
+hold
+trap release EXIT
