@@ -136,28 +136,43 @@ export function readCatalogue(text) {
   );
 }
 
-/** The PO file with the messages of the sources: new ones empty, outdated ones gone. */
+const compile = (catalogue, entries) =>
+  `${po.compile({ ...catalogue, translations: { '': Object.fromEntries(entries) } }, { foldLength: 0 })}`.replace(
+    /\n*$/,
+    '\n',
+  );
+
+/**
+ * The PO file with the messages of the sources: new ones empty, outdated ones gone. It is sorted and names no source, so that moving code
+ * leaves it alone.
+ */
 export function updateCatalogue(text, messages) {
   const catalogue = po.parse(text);
   const old = catalogue.translations[''];
   const forms = Number(/nplurals=(\d)/.exec(catalogue.headers['Plural-Forms'])?.[1]);
-  const entries = [...messages.values()].map(({ id, plural, files, comments }) => [
-    id,
-    {
-      msgid: id,
-      ...(plural && { msgid_plural: plural }),
-      msgstr: old[id]?.msgstr ?? Array(plural ? forms : 1).fill(''),
-      comments: {
-        ...(old[id]?.comments?.translator && { translator: old[id].comments.translator }),
-        ...(old[id]?.comments?.flag && { flag: old[id].comments.flag }),
-        reference: [...files].join('\n'),
-        ...(comments.size > 0 && { extracted: [...comments].join('\n') }),
-      },
-    },
-  ]);
-  catalogue.translations = { '': { '': old[''], ...Object.fromEntries(entries) } };
-  return `${po.compile(catalogue, { foldLength: 0 })}`.replace(/\n*$/, '\n');
+  const entries = [...messages.keys()].sort().map((id) => {
+    const { plural } = messages.get(id);
+    const { translator, flag } = old[id]?.comments ?? {};
+    const msgstr = old[id]?.msgstr ?? Array(plural ? forms : 1).fill('');
+    return [id, { msgid: id, ...(plural && { msgid_plural: plural }), msgstr, comments: { translator, flag } }];
+  });
+  return compile(catalogue, [['', old['']], ...entries]);
 }
+
+/** The template for translators: each text with its source files, and what its placeholders hold. */
+const formatTemplate = (messages) =>
+  compile(
+    { charset: 'utf-8', headers: { 'Content-Type': 'text/plain; charset=utf-8' } },
+    [...messages.values()].map(({ id, plural, files, comments }) => [
+      id,
+      {
+        msgid: id,
+        ...(plural && { msgid_plural: plural }),
+        msgstr: plural ? ['', ''] : [''],
+        comments: { reference: [...files].join('\n'), extracted: [...comments].join('\n') },
+      },
+    ]),
+  );
 
 /** Lets Vite import PO files as modules. */
 export const cataloguesForVite = {
@@ -170,6 +185,7 @@ export const cataloguesForVite = {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const messages = await collectMessages();
+  await writeFile(new URL('messages.pot', folder), formatTemplate(messages));
   for (const file of await listCatalogues()) {
     const text = updateCatalogue(await readFile(file), messages);
     await writeFile(file, text);
