@@ -17,6 +17,7 @@ export const expandIncludes = (path, prepare = (text) => text) =>
 /** The script as a host gets it. */
 export const readScript = (path) => expandIncludes(path, (text) => text.replace(OMITTED, ''));
 
+/** @type {import('esbuild').Plugin} */
 export const scriptsForEsbuild = {
   name: 'shell-scripts',
   setup(builder) {
