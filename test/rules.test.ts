@@ -23,17 +23,16 @@ const MODULES = [
   'src/state/',
   'src/ca/',
   'src/health/',
-  'src/space/',
   'src/doctor/',
-  'src/adopt/',
-  'src/replay/',
+  'src/engine/',
   'src/keys/',
   'src/handoff/',
   'src/sandbox/',
   'src/wizard/',
   'components/',
   'src/frontends/',
-  'src/operations/',
+  'src/runner/',
+  'src/features/',
   'src/commands/',
   'src/cli.ts',
   'src/main.ts',
@@ -42,13 +41,13 @@ const MODULES = [
 /** Packages and modules of Node that only the rooms named here may load. */
 const ONLY: [target: string[], modules: string[]][] = [
   [['ssh2'], ['src/hosts/']],
-  [['tar-stream'], ['src/hosts/', 'src/replay/archive/']],
+  [['tar-stream'], ['src/hosts/', 'src/engine/archive/']],
   [['node-forge'], ['src/pki/']],
   [['conf'], ['src/profile/store.ts']],
   [['@inquirer/prompts'], ['src/frontends/']],
   [['ink'], ['src/terminal/ink.ts']],
   [['react'], ['src/terminal/', 'src/frontends/ink/', 'components/']],
-  [['commander'], ['src/cli.ts', 'src/commands/']],
+  [['commander'], ['src/runner/', 'src/features/', 'src/commands/']],
 ];
 
 /** Modules whose functions depend on their arguments alone: no hosts, no files, no clock, no screen. */
@@ -89,10 +88,17 @@ const PURE = [
   'src/base/facts.ts',
   'src/terminal/width.ts',
   'src/hosts/service-commands.ts',
-  ...['members/edit', 'members/plan', 'members/update', 'renew/operation', 'repair/operation', 'restore/plan'].map(
-    (part) => `src/operations/${part}.ts`,
-  ),
-  ...['replay/next-steps', 'uninstall/plan', 'upgrade/edit'].map((part) => `src/operations/${part}.ts`),
+  ...[
+    'certs/renew/operation',
+    'members/edit',
+    'members/plan',
+    'members/update',
+    'replay/next-steps',
+    'replay/repair',
+    'snapshots/restore/plan',
+    'uninstall/plan',
+    'upgrade/edit',
+  ].map((part) => `src/features/${part}.ts`),
 ];
 const IMPURE_TARGETS = [
   'src/hosts/',
@@ -100,7 +106,7 @@ const IMPURE_TARGETS = [
   'src/terminal/',
   'src/profile/store.ts',
   'src/state/',
-  'src/replay/',
+  'src/engine/',
   'components/',
   'ink',
   'react',
@@ -171,7 +177,6 @@ describe('who may import whom', () => {
       'src/base/errors.ts',
       'src/base/secrets/',
       'src/frontends/interaction.ts',
-      'src/replay/apply/events.ts',
     ];
     expect(
       complain(of(['components/']), ({ imports }) =>

@@ -10,24 +10,24 @@ import {
   MENU_ACTIONS,
   UPGRADE_KEY,
 } from '../actions.ts';
+import { NotifyPage } from '../features/alerts/page.tsx';
+import { Certificates } from '../features/certs/certificates.tsx';
+import { Handoffs } from '../features/handoff/page.tsx';
+import { MembersPage } from '../features/members/page.tsx';
+import { ProfilePage } from '../features/profile/page.tsx';
+import { Settings } from '../features/profile/settings.tsx';
+import { CopiesPage } from '../features/snapshots/copies-page.tsx';
+import { RestorePage } from '../features/snapshots/restore-page.tsx';
+import { UpgradePage } from '../features/upgrade/page.tsx';
 import { useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, line, notice } from '../lines.ts';
 import type { MemberEdit, Operation } from '../operations.ts';
 import type { PromptQueue } from '../prompt-queue.ts';
 import type { AppServices } from '../services.ts';
 import { useLoaded } from '../use-loaded.ts';
-import { Certificates } from './certificates.tsx';
-import { CopiesPage } from './copies-page.tsx';
-import { Handoffs } from './handoff.tsx';
 import { renderSelectedCluster, renderState, type SavedCluster } from './home-lines.ts';
-import { MembersPage } from './members-page.tsx';
 import { MenuScreen } from './menu-screen.tsx';
-import { NotifyPage } from './notify-page.tsx';
-import { ProfilePage } from './profile-page.tsx';
-import { RestorePage } from './restore-page.tsx';
 import { type HomeMemory, usePolledStatuses } from './saved-clusters.ts';
-import { Settings } from './settings.tsx';
-import { UpgradePage } from './upgrade-page.tsx';
 
 export interface ClusterScreensProps {
   name: string;

@@ -1,7 +1,7 @@
 /** Opens what keys can be read from: a snapshot of etcd, or values that an earlier run has overwritten. */
 import { open, stat } from 'node:fs/promises';
 import { unlessAborted } from '../base/parallel.ts';
-import { explainSnapshotError, inspectSnapshotFile, readSnapshotFile } from '../replay/snapshot/file.ts';
+import { explainSnapshotError, inspectSnapshotFile, readSnapshotFile } from '../engine/snapshot/file.ts';
 import { readReplacedValues } from './replaced-values.ts';
 import { type KeySource, SnapshotKeys } from './snapshot-keys.ts';
 

@@ -6,9 +6,9 @@ import { createInterface } from 'node:readline';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { isObject } from '../base/objects.ts';
+import { explainSnapshotError } from '../engine/snapshot/file.ts';
 import { BoltError } from '../etcd/bolt.ts';
 import type { PresentKey } from '../health/key-client.ts';
-import { explainSnapshotError } from '../replay/snapshot/file.ts';
 import { toBytes } from './key-text.ts';
 import type { KeySource, StoredKey, StoredValue } from './snapshot-keys.ts';
 

@@ -3,9 +3,9 @@ import { readSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { explainSnapshotError } from '../engine/snapshot/file.ts';
 import { BoltError, BoltFile, type ReadAt } from '../etcd/bolt.ts';
 import { Message } from '../health/protobuf.ts';
-import { explainSnapshotError } from '../replay/snapshot/file.ts';
 
 export interface StoredKey {
   /** Of the last change. */

@@ -8,12 +8,12 @@ import { promisify } from 'node:util';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { sha256 } from '../base/sha256.ts';
+import { download, fetchText, findChecksum, toMirror } from '../engine/archive/download.ts';
+import { findNewestRelease } from '../engine/archive/newest-release.ts';
 import { findNewestPatch } from '../etcd/release-table.ts';
 import { buildChildEnvironment } from '../hosts/local.ts';
 import type { Emit } from '../plan/events.ts';
 import { RELEASES_URL } from '../profile/releases.ts';
-import { download, fetchText, findChecksum, toMirror } from '../replay/archive/download.ts';
-import { findNewestRelease } from '../replay/archive/newest-release.ts';
 
 export interface ReleaseSource {
   /** Holds `vX.Y.Z/etcd-vX.Y.Z-linux-ARCH.tar.gz`, the same for macOS and Windows as `.zip`, and `vX.Y.Z/SHA256SUMS`. */

@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
 import { groupBy } from '../../src/base/group.ts';
+import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
+import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
 import {
   CURRENT,
@@ -14,10 +16,8 @@ import {
   PROGRAM_FOLDER,
   PROGRAMS,
 } from '../../src/etcd/release.ts';
+import PAUSE_MEMBER from '../../src/features/drill/pause-member.sh';
 import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
-import PAUSE_MEMBER from '../../src/hosts/scripts/pause-member.sh';
-import { SWITCH_SCRIPT } from '../../src/replay/apply/archive.ts';
-import SEND_SCRIPT from '../../src/replay/apply/archive-send.sh';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import type { Answer, MemoryHost, Request } from '../hosts/memory-host.ts';
 import { HostedHome } from './hosted-home.ts';

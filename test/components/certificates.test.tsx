@@ -1,12 +1,12 @@
 /** The certificates of a saved cluster: their table, the check on the hosts, the export for a client. */
 import { describe, expect, test, vi } from 'vitest';
-import { toText, toTexts } from '../../components/lines.ts';
 import {
   renderCertificateDetail,
   renderCertificateTable,
   renderWarnings,
   sortWorstFirst,
-} from '../../components/screens/certificate-table.ts';
+} from '../../components/features/certs/certificate-table.ts';
+import { toText, toTexts } from '../../components/lines.ts';
 import type { AppServices, CertificateFacts } from '../../components/services.ts';
 import { WizardError } from '../../src/base/errors.ts';
 import { CLUSTER, FINGERPRINT, fakeCluster, NOW, ROWS, row } from '../terminal/fixtures/cluster.ts';

@@ -1,8 +1,8 @@
 /** The health pane: selecting a member, the member page at every size, and the doctor. */
 
 import { describe, expect, test, vi } from 'vitest';
+import { renderFingerprint } from '../../components/features/certs/certificate-details.ts';
 import { toText, toTexts } from '../../components/lines.ts';
-import { renderFingerprint } from '../../components/screens/certificate-details.ts';
 import { HealthPane } from '../../components/screens/health-pane.tsx';
 import { renderMember } from '../../components/screens/member-lines.ts';
 import { renderGraph, summarizeValues } from '../../components/widgets/meters.ts';

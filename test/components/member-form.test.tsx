@@ -1,6 +1,6 @@
 /** What the form for a member's host makes of what is typed. */
 import { expect, test, vi } from 'vitest';
-import { MemberForm, type MemberFormProps } from '../../components/screens/member-form.tsx';
+import { MemberForm, type MemberFormProps } from '../../components/features/members/form.tsx';
 import { CLUSTER, toLoadedProfile } from '../terminal/fixtures/cluster.ts';
 import { draw, KEY } from './draw.tsx';
 

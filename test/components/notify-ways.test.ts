@@ -1,6 +1,6 @@
 /** From the fields of a notification service to the profile's entry, and back. */
 import { expect, it } from 'vitest';
-import { findWrongField, listWays } from '../../components/notify-ways.ts';
+import { findWrongField, listWays } from '../../components/features/alerts/services.ts';
 import type { NotifyService, NotifyWay } from '../../src/profile/notify-services.ts';
 
 const getWay = (service: NotifyService, present?: NotifyWay) =>

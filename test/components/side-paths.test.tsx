@@ -1,16 +1,16 @@
 /** What screens do when a service fails, answers late, or has something rare to show. The last frame of each test is compared whole. */
 import { describe, expect, test, vi } from 'vitest';
+import { NotifyPage } from '../../components/features/alerts/page.tsx';
+import { AutomaticRenewal } from '../../components/features/certs/automatic-renewal.tsx';
+import { ExportClient } from '../../components/features/certs/export-client.tsx';
+import { MembersPage } from '../../components/features/members/page.tsx';
+import { ProfilePage } from '../../components/features/profile/page.tsx';
+import { CopiesPage } from '../../components/features/snapshots/copies-page.tsx';
+import { KeysPage } from '../../components/features/snapshots/keys-page.tsx';
+import { RestorePage } from '../../components/features/snapshots/restore-page.tsx';
+import { UpgradePage } from '../../components/features/upgrade/page.tsx';
 import { PromptQueue } from '../../components/prompt-queue.ts';
-import { AutomaticRenewal } from '../../components/screens/automatic-renewal.tsx';
-import { CopiesPage } from '../../components/screens/copies-page.tsx';
-import { ExportClient } from '../../components/screens/export-client.tsx';
-import { KeysPage } from '../../components/screens/keys-page.tsx';
-import { MembersPage } from '../../components/screens/members-page.tsx';
-import { NotifyPage } from '../../components/screens/notify-page.tsx';
-import { ProfilePage } from '../../components/screens/profile-page.tsx';
 import { PromptScreen } from '../../components/screens/prompt-screen.tsx';
-import { RestorePage } from '../../components/screens/restore-page.tsx';
-import { UpgradePage } from '../../components/screens/upgrade-page.tsx';
 import type { AppServices, RunResult, StartAt } from '../../components/services.ts';
 import { startRun } from '../../components/start-run.ts';
 import { WizardError } from '../../src/base/errors.ts';

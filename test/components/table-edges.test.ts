@@ -1,13 +1,18 @@
 /** Tables and details of clusters, members and certificates with long texts, and at the limits of their values. After a change: npx vitest run test/components/table-edges.test.ts -u */
 import { expect, test } from 'vitest';
-import { toTexts } from '../../components/lines.ts';
-import { renderCertificate, renderFact, renderFingerprint } from '../../components/screens/certificate-details.ts';
+import {
+  renderCertificate,
+  renderFact,
+  renderFingerprint,
+} from '../../components/features/certs/certificate-details.ts';
 import {
   renderCertificateDetail,
   renderCertificateTable,
   renderWarnings,
   sortWorstFirst,
-} from '../../components/screens/certificate-table.ts';
+} from '../../components/features/certs/certificate-table.ts';
+import { renderMemberTable } from '../../components/features/members/table.ts';
+import { toTexts } from '../../components/lines.ts';
 import {
   type HealthView,
   isFullyHealthy,
@@ -17,7 +22,6 @@ import {
 } from '../../components/screens/health-lines.ts';
 import { renderClusters, renderSelectedCluster, type SavedCluster } from '../../components/screens/home-lines.ts';
 import { renderMember } from '../../components/screens/member-lines.ts';
-import { renderMemberTable } from '../../components/screens/member-table.ts';
 import { renderEntries } from '../../components/screens/menu-screen.tsx';
 import { flatten } from '../../src/base/nested.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';

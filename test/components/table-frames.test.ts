@@ -1,13 +1,13 @@
 /** Saved clusters, and certificates of one, as screens show them. After a change: npx vitest run test/components/table-frames.test.ts -u */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { line, toTexts } from '../../components/lines.ts';
 import {
   renderCertificateDetail,
   renderCertificateTable,
   renderSource,
   renderWarnings,
   sortWorstFirst,
-} from '../../components/screens/certificate-table.ts';
+} from '../../components/features/certs/certificate-table.ts';
+import { line, toTexts } from '../../components/lines.ts';
 import {
   renderClusters,
   renderSavedHeading,

@@ -1,14 +1,14 @@
 /** Changes on a real member, over a connection that loses or delays them. */
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { setUsers } from '../../src/engine/apply/users.ts';
+import type { ApplyContext } from '../../src/engine/options.ts';
+import { MEMBER_STEPS } from '../../src/features/members/steps.ts';
 import { changeCluster, UnknownOutcomeError } from '../../src/health/change.ts';
 import { EndpointClient } from '../../src/health/endpoint.ts';
 import { etcdFailure, httpFailure } from '../../src/health/failure.ts';
 import { GrpcConnection } from '../../src/health/grpc.ts';
 import { readUsers } from '../../src/health/users.ts';
 import { waitForQuorum } from '../../src/health/wait.ts';
-import { MEMBER_STEPS } from '../../src/operations/members/steps.ts';
-import { setUsers } from '../../src/replay/apply/users.ts';
-import type { ApplyContext } from '../../src/replay/options.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { findEtcd } from '../setup/etcd.ts';
 import { TestCluster } from './cluster.ts';

@@ -82,7 +82,7 @@ const RULES: Rule[] = [
       // `locate` runs nothing.
       'src/hosts/scripts/locate.sh',
       // Finds restic on the user's computer.
-      'src/operations/copies/read.ts',
+      'src/features/snapshots/copies/read.ts',
     ],
   },
   {
@@ -108,8 +108,8 @@ const RULES: Rule[] = [
     // Copies are staged in the private folder of their secrets; archives below /usr/local, which is on root's PATH anyway.
     exceptions: [
       'src/hosts/scripts/copies.sh',
-      'src/replay/apply/archive-send.sh',
-      'src/replay/apply/archive-switch.sh',
+      'src/engine/apply/archive-send.sh',
+      'src/engine/apply/archive-switch.sh',
     ],
   },
   {

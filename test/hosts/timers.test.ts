@@ -3,11 +3,11 @@ import { expect, it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
 import { renderHostRenewal } from '../../src/ca/vault/host-renewal.ts';
 import type { VaultProfile } from '../../src/ca/vault/identity.ts';
+import { renderHostNotices } from '../../src/engine/host-notify.ts';
+import { renderHostSnapshots } from '../../src/engine/host-snapshots.ts';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import type { HostTimerFiles } from '../../src/plan/types.ts';
 import type { Profile } from '../../src/profile/schema.ts';
-import { renderHostNotices } from '../../src/replay/host-notify.ts';
-import { renderHostSnapshots } from '../../src/replay/host-snapshots.ts';
 import { type Files, showFiles } from '../compare-files.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 

@@ -1,12 +1,12 @@
 /** Members that were built by other means: their first replay, from wherever it was cut off, and refusals before it. */
 import { describe, expect, it } from 'vitest';
 import { canServeBoth } from '../../src/etcd/versions.ts';
-import { createRenewal } from '../../src/operations/renew/operation.ts';
+import { createRenewal } from '../../src/features/certs/renew/operation.ts';
 import { listNoticeableChanges } from '../../src/plan/adopted.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { describeCa } from '../../src/plan/rotation.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { planMembers, planOperation } from '../operations/plans.ts';
+import { planMembers, planOperation } from '../features/plans.ts';
 import { carryOut, fakeCa, filesOf, healthyWorld, newWorld, on, rootFile, stopsOf, type World } from './fixtures.ts';
 import { adoptedWorld, ADOPTED_DATA as DATA } from './worlds.ts';
 

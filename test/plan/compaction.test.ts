@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planCluster } from '../../src/plan/plan.ts';
-import { planMembers } from '../operations/plans.ts';
+import { planMembers } from '../features/plans.ts';
 import { brief, factsOf, healthyWorld, idsOf, stopMember, type World } from './fixtures.ts';
 
 /** A cluster whose members were configured before they compacted by themselves. */

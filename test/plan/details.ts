@@ -1,10 +1,10 @@
 /** Plans whose every line counts: what users read with --diff, down to the text of each file on one host. */
-import { createRenewal } from '../../src/operations/renew/operation.ts';
+import { createRenewal } from '../../src/features/certs/renew/operation.ts';
 import type { Rotation } from '../../src/plan/controller-state.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { describeCa } from '../../src/plan/rotation.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { planMembers, planMemberUpdate, planOperation } from '../operations/plans.ts';
+import { planMembers, planMemberUpdate, planOperation } from '../features/plans.ts';
 import { ca, planOf, requestIds, run } from './external-ca.ts';
 import {
   DAY,

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { getLayout } from '../../src/etcd/layout.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { planMembers } from '../operations/plans.ts';
+import { planMembers } from '../features/plans.ts';
 import {
   brief,
   factsOf,

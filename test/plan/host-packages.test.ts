@@ -1,8 +1,8 @@
 /** The packages that the hosts' timers need are a step of the plan. */
 import { expect, it } from 'vitest';
+import { renderHostNotices } from '../../src/engine/host-notify.ts';
+import { renderHostSnapshots } from '../../src/engine/host-snapshots.ts';
 import { planCluster } from '../../src/plan/plan.ts';
-import { renderHostNotices } from '../../src/replay/host-notify.ts';
-import { renderHostSnapshots } from '../../src/replay/host-snapshots.ts';
 import { factsOf, healthyWorld, rootFile } from './fixtures.ts';
 
 it('installs all missing tools of a host in one step before its timers', async () => {

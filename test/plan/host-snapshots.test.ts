@@ -1,15 +1,15 @@
 /** Hosts that save the data of their members by themselves. */
 import { describe, expect, it } from 'vitest';
-import { readSnapshotSettings } from '../../src/adopt/timer-settings.ts';
+import { renderHostSnapshots } from '../../src/engine/host-snapshots.ts';
 import { COPIES, SNAPSHOTS } from '../../src/etcd/host-timers.ts';
-import { planUninstall } from '../../src/operations/uninstall/plan.ts';
+import { readSnapshotSettings } from '../../src/features/adopt/timer-settings.ts';
+import { planUninstall } from '../../src/features/uninstall/plan.ts';
 import { findCopyFailure } from '../../src/plan/copy-failure.ts';
 import { hashCopySecrets } from '../../src/plan/host-copies.ts';
 import { planTimerEnd } from '../../src/plan/host-timers.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { formatPlan } from '../../src/plan/render.ts';
 import type { ActionOf } from '../../src/plan/types.ts';
-import { renderHostSnapshots } from '../../src/replay/host-snapshots.ts';
 import { factsOf, healthyWorld, NOW, newWorld, rootFile, stopsOf, type World } from './fixtures.ts';
 
 const SECONDS = NOW / 1000;

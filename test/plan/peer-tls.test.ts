@@ -3,11 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Remediation } from '../../src/doctor/fix/remediation.ts';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
-import { createFix } from '../../src/operations/repair/operation.ts';
+import { createFix } from '../../src/features/replay/repair.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { formatPlan } from '../../src/plan/render.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { planOperation } from '../operations/plans.ts';
+import { planOperation } from '../features/plans.ts';
 import {
   carryOut,
   externalCa,

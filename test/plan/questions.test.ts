@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { listAdoptedUrls } from '../../src/plan/adopted.ts';
 import { listUnnamedSources } from '../../src/plan/peer-sources.ts';
 import { listFactQuestions } from '../../src/plan/questions.ts';
+import { formatOutcome } from '../engine/outcome.ts';
 import { profileOf } from '../etcd/fixtures.ts';
-import { formatOutcome } from '../replay/outcome.ts';
 import { ca } from './external-ca.ts';
 import { factsOf, newWorld } from './fixtures.ts';
 

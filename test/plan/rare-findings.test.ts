@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { stop } from '../../src/plan/finding.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { planMembers } from '../operations/plans.ts';
+import { planMembers } from '../features/plans.ts';
 import {
   factsOf,
   fakeCa,

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/types.ts';
-import { planMembers } from '../operations/plans.ts';
+import { planMembers } from '../features/plans.ts';
 import { ASKED, ca, essence, planOf, requestIds, run } from './external-ca.ts';
 import { DAY, factsOf, fakeCa, fakeLeaf, inspect, newWorld, sign, type World } from './fixtures.ts';
 

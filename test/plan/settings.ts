@@ -1,8 +1,9 @@
 /** Profiles that differ in one setting. */
+
+import { renderHostNotices } from '../../src/engine/host-notify.ts';
+import { renderHostSnapshots } from '../../src/engine/host-snapshots.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { renderHostNotices } from '../../src/replay/host-notify.ts';
-import { renderHostSnapshots } from '../../src/replay/host-snapshots.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { carryOut, newWorld, observe, type World } from './fixtures.ts';
 import { POD, podWorld, runPods } from './worlds.ts';

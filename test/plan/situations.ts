@@ -1,14 +1,14 @@
 /** One plan of each kind, as operations make them. */
 import type { Remediation } from '../../src/doctor/fix/remediation.ts';
-import { DRILL } from '../../src/operations/drill/plan.ts';
-import { createFix } from '../../src/operations/repair/operation.ts';
-import { RESTART } from '../../src/operations/restart/run.ts';
-import { createRestore } from '../../src/operations/restore/operation.ts';
-import { planUninstall } from '../../src/operations/uninstall/plan.ts';
+import { DRILL } from '../../src/features/drill/plan.ts';
+import { createFix } from '../../src/features/replay/repair.ts';
+import { RESTART } from '../../src/features/restart/run.ts';
+import { createRestore } from '../../src/features/snapshots/restore/operation.ts';
+import { planUninstall } from '../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { planMembers, planMemberUpdate, planOperation } from '../operations/plans.ts';
-import { RESTORE } from '../operations/restore/request.ts';
+import { planMembers, planMemberUpdate, planOperation } from '../features/plans.ts';
+import { RESTORE } from '../features/snapshots/restore/request.ts';
 import { ca, planOf } from './external-ca.ts';
 import { factsOf, healthyWorld, newWorld, stopMember, type World } from './fixtures.ts';
 

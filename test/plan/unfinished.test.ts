@@ -1,7 +1,7 @@
 /** Plans after a run that was killed in the middle of an operation. */
 import { describe, expect, it } from 'vitest';
 import { formatMoment } from '../../src/etcd/snapshot-file.ts';
-import { continueChange } from '../../src/operations/members/operation.ts';
+import { continueChange } from '../../src/features/members/operation.ts';
 import type { UnfinishedOperation } from '../../src/plan/controller-state.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { listUnfinished } from '../../src/plan/unfinished.ts';

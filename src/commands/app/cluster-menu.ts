@@ -1,11 +1,11 @@
 /** A saved cluster's certificates, hand-offs, profile and members in the plain-text menu. */
 
+import { listWays } from '../../../components/features/alerts/services.ts';
+import { HANDOFF_TARGETS } from '../../../components/features/handoff/targets.ts';
+import { renderMemberTable, sampleHealth } from '../../../components/features/members/table.ts';
+import { listRows } from '../../../components/features/snapshots/keys-rows.ts';
 import { toText } from '../../../components/lines.ts';
-import { listWays } from '../../../components/notify-ways.ts';
 import type { Proposal } from '../../../components/operations.ts';
-import { HANDOFF_TARGETS } from '../../../components/screens/handoff-targets.ts';
-import { listRows } from '../../../components/screens/keys-rows.ts';
-import { renderMemberTable, sampleHealth } from '../../../components/screens/member-table.ts';
 import type { SaveResult } from '../../../components/services.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError } from '../../base/errors.ts';
@@ -39,17 +39,17 @@ export const listCertificateEntries = ({ io, services, prompter }: MenuTools, na
   {
     label: t`List`,
     detail: t`location, purpose and expiry of each certificate`,
-    run: async () => (await import('../certs/list.ts')).listCertificates(io, name, {}),
+    run: async () => (await import('../../features/certs/list.ts')).listCertificates(io, name, {}),
   },
   {
     label: t`Renew what is due`,
     detail: t`certificates past two thirds of their lifetime; shows the plan first`,
-    run: async () => (await import('../certs/run.ts')).renewCertificates(io, name, {}),
+    run: async () => (await import('../../features/certs/run.ts')).renewCertificates(io, name, {}),
   },
   {
     label: t`Renew all`,
     detail: t`new ones, too; shows the plan first`,
-    run: async () => (await import('../certs/run.ts')).renewCertificates(io, name, { all: true }),
+    run: async () => (await import('../../features/certs/run.ts')).renewCertificates(io, name, { all: true }),
   },
   {
     label: t`Export`,
@@ -65,7 +65,7 @@ export const listCertificateEntries = ({ io, services, prompter }: MenuTools, na
   {
     label: t`Requests`,
     detail: t`list open CSRs and returned certificates`,
-    run: async () => (await import('../certs/requests.ts')).showRequests(io, name),
+    run: async () => (await import('../../features/certs/requests.ts')).showRequests(io, name),
   },
   {
     label: t`Remind me`,
@@ -81,7 +81,7 @@ export const listCertificateEntries = ({ io, services, prompter }: MenuTools, na
     run: async () => {
       const client = await chooseClient({ services, prompter }, name, t`Whose certificates?`);
       if (client !== undefined)
-        await (await import('../../operations/index.ts')).runOperation(io, 'revoke', name, { client });
+        await (await import('../../features/operations.ts')).runOperation(io, 'revoke', name, { client });
     },
   },
 ];
@@ -104,12 +104,12 @@ export const listProfileEntries = ({ io, services, prompter }: MenuTools, name: 
   {
     label: t`Show`,
     detail: t`print it as it is written`,
-    run: async () => (await import('../profile/run.ts')).showProfile(io, name),
+    run: async () => (await import('../../features/profile/run.ts')).showProfile(io, name),
   },
   {
     label: t`Path`,
     detail: t`where its file is`,
-    run: async () => (await import('../profile/run.ts')).showProfilePath(io, name),
+    run: async () => (await import('../../features/profile/run.ts')).showProfilePath(io, name),
   },
   {
     label: t`Export`,
@@ -136,7 +136,7 @@ function buildFormatsMenu({ io, services, prompter }: MenuTools, name: string, k
   let printed: string | undefined;
   const print = async (format: string) => {
     printed = format;
-    await (await import('../handoff/run.ts')).runHandoff(io, kind, name, { format, check: true });
+    await (await import('../../features/handoff/run.ts')).runHandoff(io, kind, name, { format, check: true });
   };
   const save = async (format: string) => {
     const { content } = await services.renderHandoff(name, kind, format, false);
@@ -158,7 +158,8 @@ function buildFormatsMenu({ io, services, prompter }: MenuTools, name: string, k
 /** Runs `snapshot restore` with a file that is proposed or typed. */
 export async function restoreWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
   const file = await chooseOrType(prompter, t`Which snapshot? Number or path`, await services.listSnapshots(name));
-  if (file !== undefined) await (await import('../../operations/restore/run.ts')).restoreFromFile(io, name, file, {});
+  if (file !== undefined)
+    await (await import('../../features/snapshots/restore/run.ts')).restoreFromFile(io, name, file, {});
 }
 
 /** Opens folder after folder of a snapshot, until the user chooses a key, or all that was deleted in a folder. */
@@ -167,7 +168,7 @@ export async function restoreKeysWithPrompts({ io, services, prompter }: MenuToo
   if (file === undefined) return;
   const snapshot = await services.openSnapshot(name, file);
   if (snapshot.problem !== undefined) prompter.printText(snapshot.problem);
-  const { runRestoreKeys } = await import('../snapshot/restore-keys.ts');
+  const { runRestoreKeys } = await import('../../features/snapshots/restore-keys.ts');
   const open = [''];
   for (;;) {
     const { prefix, rows, others } = listRows(snapshot, open.at(-1) ?? '');
@@ -203,7 +204,7 @@ export async function upgradeWithPrompts({ io, services, prompter }: MenuTools, 
   const question = t`${name} has etcd ${present}. Which one is next? Number or version`;
   const to = present === undefined ? undefined : await chooseOrType(prompter, question, releases);
   if (present === undefined || to !== undefined)
-    await (await import('../../operations/index.ts')).runOperation(io, 'upgrade', name, { to, archive: [] });
+    await (await import('../../features/operations.ts')).runOperation(io, 'upgrade', name, { to, archive: [] });
 }
 
 /** Runs `snapshot schedule --copy-to` with a place that is typed. */
@@ -212,7 +213,8 @@ export async function copyWithPrompts({ io, services, prompter }: MenuTools, nam
   if (to !== undefined) prompter.printText(t`The hosts copy their snapshots to ${to}. "none" ends it.`);
   const example = `${to === undefined ? '' : `[${to}], `}USER@HOST:/FOLDER, /mnt/usb, s3:https://SERVER/BUCKET`;
   const typed = (await prompter.text(t`Where to? ${example}, < to go back: `)) || to || BACK;
-  if (typed !== BACK) await (await import('../snapshot/schedule.ts')).scheduleSnapshots(io, name, { copyTo: typed });
+  if (typed !== BACK)
+    await (await import('../../features/snapshots/schedule.ts')).scheduleSnapshots(io, name, { copyTo: typed });
 }
 
 /** Runs `notify` with a service that is chosen. */
@@ -232,7 +234,7 @@ export async function notifyWithPrompts({ io, services, prompter }: MenuTools, n
     values.push((await prompter.text(`${label} ${value ? `[${value}]` : `(${placeholder})`}: `)) || value);
   // Anything else is read as the command reads it.
   const options = way?.build(values) ?? (chosen === end.value ? { off: true } : { to: chosen });
-  await (await import('../../operations/index.ts')).runOperation(io, 'notify', name, options);
+  await (await import('../../features/operations.ts')).runOperation(io, 'notify', name, options);
 }
 
 /** @returns undefined to go back */

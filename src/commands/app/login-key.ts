@@ -5,8 +5,8 @@ import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { allowLoginKey, findOrCreateLoginKey } from '../../hosts/login-key.ts';
 import type { ConnectQuestions } from '../../hosts/transport.ts';
-import { buildConnectOptions, withTransports } from '../../operations/shared/connect-options.ts';
 import { hostSchema, type ProfileFile } from '../../profile/schema.ts';
+import { buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 
 /** Never rejects: without the key everything works as before. @returns a sentence for the user */
 export async function installLoginKey(

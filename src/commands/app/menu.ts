@@ -52,7 +52,7 @@ async function listHomeEntries(tools: MenuTools): Promise<MenuEntry[]> {
     new: { run: async () => (await import('../new/plain.ts')).runPlainWizard(io, {}) },
     try: { run: () => runEmbeddedCluster(tools) },
     troubleshoot: { menu: { title: t`Troubleshoot`, entries: () => listDoctorEntries(tools) } },
-    adopt: { run: async () => (await import('../adopt/run.ts')).adoptWithPrompts(io, prompter) },
+    adopt: { run: async () => (await import('../../features/adopt/run.ts')).adoptWithPrompts(io, prompter) },
   };
   const [create, ...others] = HOME_ACTIONS.map(
     ({ id, title, detail }): MenuEntry => ({
@@ -96,7 +96,7 @@ function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): 
   const print = (line: string) => io.out(line);
   const works: Record<(typeof CLUSTER_ACTIONS)[number]['id'], Work> = {
     health: { run: async () => runHealthPrompt(prompter, await services.openHealth(name), print, diagnosis) },
-    replay: { run: async () => (await import('../../operations/index.ts')).runOperation(io, 'replay', name, {}) },
+    replay: { run: async () => (await import('../../features/operations.ts')).runOperation(io, 'replay', name, {}) },
     diagnose: diagnosis,
     certificates: { menu: { title: t`Certificates of ${name}`, entries: () => listCertificateEntries(tools, name) } },
     handoffs: { menu: { title: t`Settings for what uses ${name}`, entries: () => listHandoffEntries(tools, name) } },
@@ -104,13 +104,15 @@ function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): 
     profile: { menu: { title: t`Profile ${name}`, entries: () => listProfileEntries(tools, name) } },
     ...buildBackupWorks(tools, name),
     upgrade: { run: () => upgradeWithPrompts(tools, name) },
-    uninstall: { run: async () => (await import('../../operations/index.ts')).runOperation(io, 'uninstall', name, {}) },
-    defrag: { run: async () => (await import('../defrag/run.ts')).runDefrag(io, name, {}) },
+    uninstall: {
+      run: async () => (await import('../../features/operations.ts')).runOperation(io, 'uninstall', name, {}),
+    },
+    defrag: { run: async () => (await import('../../features/defrag/run.ts')).runDefrag(io, name, {}) },
     clone: { run: () => cloneProfile(tools, name) },
-    settings: { run: async () => (await import('../profile/edit.ts')).editProfile(io, name) },
+    settings: { run: async () => (await import('../../features/profile/edit.ts')).editProfile(io, name) },
     backups: { menu: { title: t`Backups of ${name}`, entries: () => listBackupEntries(tools, name) } },
-    shell: { run: async () => (await import('../shell/run.ts')).openShell(io, name, {}) },
-    drill: { run: async () => (await import('../../operations/index.ts')).runOperation(io, 'drill', name, {}) },
+    shell: { run: async () => (await import('../../features/shell/run.ts')).openShell(io, name, {}) },
+    drill: { run: async () => (await import('../../features/operations.ts')).runOperation(io, 'drill', name, {}) },
     notify: { run: () => notifyWithPrompts(tools, name) },
     delete: { run: () => removeProfile(tools, name) },
   };
@@ -120,19 +122,19 @@ function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): 
   );
   if (problem === undefined) return entries;
   prompter.printText(problem);
-  const check = async () => (await import('../profile/run.ts')).validateProfile(io, name);
+  const check = async () => (await import('../../features/profile/run.ts')).validateProfile(io, name);
   return [{ label: t`Check`, detail: t`lists every error in it`, run: check }, ...entries];
 }
 
 const buildBackupWorks = (tools: MenuTools, name: string): Record<'snapshot' | 'restore', Work> => ({
-  snapshot: { run: async () => (await import('../snapshot/save.ts')).saveToFile(tools.io, name, {}) },
+  snapshot: { run: async () => (await import('../../features/snapshots/save.ts')).saveToFile(tools.io, name, {}) },
   restore: { run: () => restoreWithPrompts(tools, name) },
 });
 
 function listBackupEntries(tools: MenuTools, name: string): MenuEntry[] {
   const works: Record<(typeof BACKUP_ACTIONS)[number]['id'], Work> = {
     'save-daily': {
-      run: async () => (await import('../snapshot/schedule.ts')).scheduleSnapshots(tools.io, name, {}),
+      run: async () => (await import('../../features/snapshots/schedule.ts')).scheduleSnapshots(tools.io, name, {}),
     },
     copies: { run: () => copyWithPrompts(tools, name) },
     ...buildBackupWorks(tools, name),

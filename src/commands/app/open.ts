@@ -25,8 +25,8 @@ export async function openAppAt(io: CommandIo, start: StartAt): Promise<number> 
     };
     const aside = async (): Promise<unknown> =>
       run === 'shell'
-        ? (await import('../shell/run.ts')).openShell(io, name, {})
-        : (await import('../profile/edit.ts')).editProfile({ ...io, err }, name);
+        ? (await import('../../features/shell/run.ts')).openShell(io, name, {})
+        : (await import('../../features/profile/edit.ts')).editProfile({ ...io, err }, name);
     await aside().catch((error: unknown) => {
       said.push(asWizardError(error).message);
       messages.push({ error });

@@ -5,7 +5,7 @@ import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter } from '../../frontends/plain/prompter.ts';
-import type { AccessOptions } from '../../operations/shared/connect-options.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
 
 /**
  * @param name a saved profile
@@ -23,7 +23,7 @@ export async function prepareThenReplay(io: CommandIo, name: string, access: Acc
       later();
       return EXIT.ok;
     }
-    const { prepareVault } = await import('../vault/prepare.ts');
+    const { prepareVault } = await import('../../features/vault/prepare.ts');
     await prepareVault(io, name, { newCredentials: [] });
   } catch (thrown) {
     later();
@@ -33,7 +33,7 @@ export async function prepareThenReplay(io: CommandIo, name: string, access: Acc
   const credentials = `./${name}-vault-credentials.env`;
   // "vault prepare" has just printed the next steps.
   if (!(await prompter.confirm(t`Check the hosts and show the plan now?`, true))) return EXIT.ok;
-  const { runOperation } = await import('../../operations/index.ts');
+  const { runOperation } = await import('../../features/operations.ts');
   return runOperation(io, 'replay', name, {
     ...access,
     ...(existsSync(credentials) && { vaultCredentials: credentials }),

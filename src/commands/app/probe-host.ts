@@ -12,13 +12,13 @@ import { findEtcdSource } from '../../etcd/packages.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { getRootAccessCommand } from '../../hosts/service-commands.ts';
 import type { ConnectQuestions } from '../../hosts/transport.ts';
-import { buildConnectOptions } from '../../operations/shared/connect-options.ts';
 import { isPackageDefault } from '../../plan/foreign.ts';
 import { getClockCommands } from '../../plan/preflight/time-service.ts';
 import { hostSchema, type ProfileFile } from '../../profile/schema.ts';
+import { buildConnectOptions } from '../../runner/connect-options.ts';
+import { CA_FACTS, findCaInFacts } from '../../runner/find-ca.ts';
 import { validateAddress } from '../../wizard/hosts.ts';
 import type { HostAddress } from '../../wizard/types.ts';
-import { CA_FACTS, findCaInFacts } from './find-ca.ts';
 
 /** Beyond this, new certificates may be "not yet valid". The plan uses the same limit. */
 const MAX_SKEW_MS = 30_000;
@@ -57,7 +57,7 @@ export async function probeHost(
       { signal },
     );
     if (facts.etcdProcesses.length > 0)
-      await (await import('../../replay/gather.ts')).countForeignKeys(transport, facts);
+      await (await import('../../engine/gather.ts')).countForeignKeys(transport, facts);
     const ca = await findCaInFacts(facts.files);
     watching = onLost !== undefined && !ended && !signal.aborted;
     if (watching) signal.addEventListener('abort', () => void transport.close(), { once: true });

@@ -51,7 +51,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
       return path;
     },
     async loadWizardContext() {
-      const { findLocalCa } = await import('./find-ca.ts');
+      const { findLocalCa } = await import('../../runner/find-ca.ts');
       const [saved, caHere] = await Promise.all([(await store()).list(), findLocalCa()]);
       return {
         takenNames: saved.map(({ name }) => name),
@@ -60,26 +60,33 @@ export function createAppServices(io: CommandIo): DisposableServices {
       };
     },
     async inspectCa(file) {
-      const { inspectCaFile } = await import('./find-ca.ts');
+      const { inspectCaFile } = await import('../../runner/find-ca.ts');
       return inspectCaFile(io, file);
     },
     checkDownload: async (version) =>
-      (await import('../../replay/archive/newest-release.ts')).checkDownload(version, io),
+      (await import('../../engine/archive/newest-release.ts')).checkDownload(version, io),
     doctor: createDoctorServices(io, remembered, () => tried),
     loadDraft: async () => (await drafts()).load(),
     saveDraft: (draft) => {
       kept = keepDraft(draft);
       return kept;
     },
-    listCertificates: async (name, look) => (await import('./certificate-facts.ts')).listCertificates(io, name, look),
+    listCertificates: async (name, look) =>
+      (await import('../../features/certs/certificate-facts.ts')).listCertificates(io, name, look),
     async exportClient(name, client, folder, replace) {
-      const { writeBundle } = await import('../certs/run.ts');
+      const { writeBundle } = await import('../../features/certs/run.ts');
       return writeBundle(io, name, { client, out: expandHome(folder), force: replace });
     },
     saveReminder: async (name, file, replace, rows) =>
-      (await import('./certificate-facts.ts')).saveReminder(io, name, expandHome(file), replace, rows),
+      (await import('../../features/certs/certificate-facts.ts')).saveReminder(
+        io,
+        name,
+        expandHome(file),
+        replace,
+        rows,
+      ),
     async renderHandoff(name, kind, format, check) {
-      const { renderForApp } = await import('../handoff/run.ts');
+      const { renderForApp } = await import('../../features/handoff/run.ts');
       return renderForApp(io, kind, name, { format, check });
     },
     async saveText(file, text, replace) {
@@ -91,7 +98,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
       return { files: [target] };
     },
     openHealth: async (name) => {
-      const { openProfileHealth } = await import('../shared/health-source.ts');
+      const { openProfileHealth } = await import('../../runner/health-source.ts');
       return openProfileHealth(io, (await (await store()).load(name)).profile);
     },
     async checkStatus(name, signal) {
@@ -104,14 +111,15 @@ export function createAppServices(io: CommandIo): DisposableServices {
     },
     async deleteProfile(name) {
       const path = await (await store()).delete(name);
-      await (await import('../certs/timer.ts')).removeTimer(io, name);
+      await (await import('../../features/certs/timer.ts')).removeTimer(io, name);
       return path;
     },
     async findImportableHosts() {
       const { listImportableHosts } = await import('./importable.ts');
       return listImportableHosts(io);
     },
-    readHostFile: async (path) => (await import('./host-file.ts')).readHostFile(path, io.environment.HOME || undefined),
+    readHostFile: async (path) =>
+      (await import('../../runner/host-file.ts')).readHostFile(path, io.environment.HOME || undefined),
     async resolveNames(names) {
       const { resolveAddresses } = await import('./importable.ts');
       const found = names.map(async (name) => [name.toLowerCase(), await resolveAddresses(name)] as const);
@@ -128,7 +136,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     async probeAuthority(profile, interaction, signal): Promise<AuthorityProbe> {
       try {
         const [{ probeAuthority }, { acceptTypedAddress }] = await Promise.all([
-          import('../shared/probe-authority.ts'),
+          import('../../runner/probe-authority.ts'),
           import('./typed-address.ts'),
         ]);
         const person = acceptTypedAddress(remembered.wrap(interaction), profile);
@@ -143,15 +151,15 @@ export function createAppServices(io: CommandIo): DisposableServices {
     },
     installLoginKey: async (hosts, interaction) =>
       (await import('./login-key.ts')).installLoginKey(io, hosts, interaction),
-    setUpTimer: async (name) => (await import('../certs/timer.ts')).setUpChosenTimer(io, name),
+    setUpTimer: async (name) => (await import('../../features/certs/timer.ts')).setUpChosenTimer(io, name),
     async removeTimer(name) {
-      const { describeRemoval, removeTimer } = await import('../certs/timer.ts');
+      const { describeRemoval, removeTimer } = await import('../../features/certs/timer.ts');
       return [describeRemoval(await removeTimer(io, name), name)];
     },
     async importCertificates(name, files) {
       const [{ importCertificates }, { splitPaths }] = await Promise.all([
-        import('../certs/requests.ts'),
-        import('../adopt/adoption.ts'),
+        import('../../features/certs/requests.ts'),
+        import('../../features/adopt/adoption.ts'),
       ]);
       const paths = splitPaths(files).map((path) => expandHome(path, io.environment.HOME));
       // The page shows what is still missing.
@@ -162,12 +170,13 @@ export function createAppServices(io: CommandIo): DisposableServices {
         const { operate } = await import('./operate.ts');
         return operate(io, name, operation, { ...run, interaction: remembered.wrap(run.interaction) });
       }),
-    listSnapshots: async (name) => (await import('./snapshots.ts')).listSnapshots(io, name),
-    openSnapshot: async (name, file) => (await import('./snapshots.ts')).openSnapshot(io, name, file),
+    listSnapshots: async (name) => (await import('../../features/snapshots/proposals.ts')).listSnapshots(io, name),
+    openSnapshot: async (name, file) =>
+      (await import('../../features/snapshots/proposals.ts')).openSnapshot(io, name, file),
     checkOperation: async (name, operation) => (await import('./operate.ts')).checkOperation(io, name, operation),
-    listUpgrades: async (name) => (await import('../../operations/upgrade/releases.ts')).listUpgrades(io, name),
+    listUpgrades: async (name) => (await import('../../features/upgrade/releases.ts')).listUpgrades(io, name),
     async readRunningCluster({ hosts, caKey }, interaction, onReading, signal) {
-      const { readRunningCluster, splitLogins, splitPaths } = await import('../adopt/adoption.ts');
+      const { readRunningCluster, splitLogins, splitPaths } = await import('../../features/adopt/adoption.ts');
       return readRunningCluster(io, {
         hosts: splitLogins(hosts),
         caKey: splitPaths(caKey),

@@ -1,7 +1,7 @@
 /** The command line of `completion`. */
 import { Argument } from 'commander';
 import { EXIT } from '../../base/errors.ts';
-import type { CliCommand } from '../shared/options.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import type { Shell } from './render.ts';
 
 const SHELLS: readonly Shell[] = ['bash', 'zsh', 'fish'];

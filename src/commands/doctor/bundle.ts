@@ -26,7 +26,7 @@ export async function writeBundle(
 ): Promise<void> {
   const [{ buildBundle }, { buildTarGz }, { writeAtomic }] = await Promise.all([
     import('../../doctor/bundle.ts'),
-    import('../../replay/archive/write.ts'),
+    import('../../engine/archive/write.ts'),
     import('../../state/files.ts'),
   ]);
   const versions = [`etcd-wizard ${io.version}`, `Node ${process.version}, ${process.platform} ${process.arch}`];

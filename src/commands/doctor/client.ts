@@ -24,7 +24,7 @@ import type { CommandIo } from '../../frontends/io.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { createLocalTransport } from '../../hosts/local.ts';
 import { MAX_CONFIG_BYTES } from '../../hosts/scripts/client.ts';
-import { buildConnectOptions, withTransports } from '../../operations/shared/connect-options.ts';
+import { buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import type { Inspection } from './diagnosis.ts';
 import { listSavedClusters, readInput } from './explain.ts';

@@ -1,5 +1,5 @@
 /** `doctor` on the command line. */
-import { type CliCommand, PROFILE, parseSeconds } from '../shared/options.ts';
+import { type CliCommand, PROFILE, parseSeconds } from '../../runner/cli-command.ts';
 import type { DoctorOptions } from './options.ts';
 
 export const addDoctorCommand = (program: CliCommand): CliCommand =>

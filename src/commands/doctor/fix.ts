@@ -8,11 +8,11 @@ import { chooseFix, type FixChoice, type FixRun, hasMemberList, requireHosts } f
 import { buildRemediation } from '../../doctor/fix/remediation.ts';
 import { withReleasedIds } from '../../doctor/released-ids.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
+import { performOperation } from '../../features/operations.ts';
+import type { Fix } from '../../features/replay/repair.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
-import { performOperation } from '../../operations/index.ts';
-import type { Fix } from '../../operations/repair/operation.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import { displayWidth, pad } from '../../terminal/width.ts';
 import { diagnoseEvidence, type Inspection } from './diagnosis.ts';

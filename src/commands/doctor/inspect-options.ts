@@ -7,7 +7,7 @@ import type { InspectOptions } from './inspect.ts';
 import type { DoctorOptions } from './options.ts';
 
 export async function createInspectOptions(io: CommandIo, options: DoctorOptions): Promise<InspectOptions> {
-  const withFiles = await (await import('../../operations/shared/converge.ts')).loadSecretFiles(io, options);
+  const withFiles = await (await import('../../runner/converge.ts')).loadSecretFiles(io, options);
   return {
     access: options,
     interaction: await createInteraction(withFiles),

@@ -1,16 +1,16 @@
 /** Gives a program a client certificate of its own, which can be revoked without locking anyone else out. */
 import type { DoctorJob } from '../../../components/doctor-services.ts';
 import { t } from '../../base/language.ts';
+import { buildRequest } from '../../features/operations.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { buildRequest } from '../../operations/index.ts';
-import type { AccessOptions } from '../../operations/shared/connect-options.ts';
-import { loadSecretFiles } from '../../operations/shared/converge.ts';
-import { startRequest } from '../../operations/shared/run.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { formatPlan } from '../../plan/render.ts';
 import { hasLimitedClients } from '../../profile/client-access.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import { loadSecretFiles } from '../../runner/converge.ts';
+import { startRequest } from '../../runner/run.ts';
 
 /** Otherwise a new client needs a decision of the user: its rights, a Vault role, or a signature from elsewhere. */
 export const canIssue = ({ profile, stored }: LoadedProfile): boolean =>

@@ -1,6 +1,6 @@
 /** Options of `doctor`. */
 import type { TargetFlags } from '../../health/target.ts';
-import type { AccessOptions } from '../../operations/shared/connect-options.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
 
 /** A cluster without a profile: etcdctl's flags, and SSH hosts of its members. */
 export interface EndpointOptions extends TargetFlags {

@@ -1,7 +1,8 @@
 /** The command line of `new`: a flag for each question of the table. */
+
+import { createAnswerOption } from '../../runner/answer-options.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import { ANSWERABLE_QUESTIONS } from '../../wizard/preset-answers.ts';
-import { createAnswerOption } from '../shared/answer-options.ts';
-import type { CliCommand } from '../shared/options.ts';
 import type { NewOptions } from './answers.ts';
 
 export function addNewCommand(program: CliCommand): void {

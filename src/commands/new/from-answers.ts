@@ -4,15 +4,15 @@ import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
+import { runOperation } from '../../features/operations.ts';
+import { reportSaved } from '../../features/profile/run.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { canUseInk } from '../../frontends/run.ts';
-import { runOperation } from '../../operations/index.ts';
 import { toFilledDraft } from '../../wizard/answers-file.ts';
 import { reduce } from '../../wizard/reducer.ts';
 import { buildProfile } from '../../wizard/to-profile.ts';
 import { createAppServices } from '../app/services.ts';
-import { reportSaved } from '../profile/run.ts';
 import { createConsentError, formatRemarks, type NewOptions, readPresetAnswers } from './answers.ts';
 import { needsVaultSetup, runPlainWizard, setUpTimer } from './plain.ts';
 

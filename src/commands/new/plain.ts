@@ -7,13 +7,13 @@ import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
+import { performOperation } from '../../features/operations.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
 import { plainWizard } from '../../frontends/plain/wizard.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import { formatError } from '../../frontends/text.ts';
-import { performOperation } from '../../operations/index.ts';
-import type { AccessOptions } from '../../operations/shared/connect-options.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
 import { wrapLines } from '../../terminal/plain-lines.ts';
 import { toProfileHost } from '../../wizard/hosts.ts';
 import { buildProfile } from '../../wizard/to-profile.ts';
@@ -80,7 +80,7 @@ export async function runPlainWizard(
 
 /** Certificates are renewed by this computer from now on. */
 export async function setUpTimer(io: CommandIo, name: string, access: AccessOptions): Promise<void> {
-  const { setUpChosenTimer } = await import('../certs/timer.ts');
+  const { setUpChosenTimer } = await import('../../features/certs/timer.ts');
   for (const line of await setUpChosenTimer(io, name, access)) io.err(line);
 }
 

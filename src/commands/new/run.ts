@@ -12,7 +12,7 @@ export async function createCluster(plainIo: CommandIo, options: NewOptions = { 
   const io =
     Object.keys(access).length === 0
       ? plainIo
-      : await (await import('../../operations/shared/converge.ts')).loadSecretFiles(plainIo, access);
+      : await (await import('../../runner/converge.ts')).loadSecretFiles(plainIo, access);
   const beforehand = saveOnly === true || answers !== undefined || Object.keys(given).length > 0;
   if (!beforehand && (await canUseInk(io))) return openAppAt(io, { start: 'new' });
   return beforehand

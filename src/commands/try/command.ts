@@ -1,6 +1,6 @@
 /** The command line of `try`. */
 import { InvalidArgumentError } from 'commander';
-import type { CliCommand } from '../shared/options.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 
 type TryOptions = { members: number; once?: boolean; fix?: boolean; tell?: boolean; fault?: string };
 

@@ -2,7 +2,7 @@ import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { canUseInk, runWithFrontend } from '../../frontends/run.ts';
-import { watchHealth } from '../shared/watch-health.ts';
+import { watchHealth } from '../../runner/watch-health.ts';
 import { type EmbeddedCluster, startCluster } from './cluster.ts';
 
 const INTERVAL_MS = 2000;

@@ -110,7 +110,7 @@ it('Ansible gets the cluster as it stands, and a folder that nobody has changed'
   shown.push(await cluster.show(ANSIBLE), await cluster.show(`${ANSIBLE} --force`));
   cluster.hosts.pi1.files.delete('/etc/etcd/etcd.conf');
   shown.push(await cluster.show(ANSIBLE));
-  await expect(shown.join('\n')).toMatchFileSnapshot('../handoff/ansible.txt');
+  await expect(shown.join('\n')).toMatchFileSnapshot('../../features/handoff/ansible.txt');
 });
 
 it('revokes a client with certificates that were made elsewhere, however many', async () => {
@@ -129,5 +129,5 @@ it('revokes a client with certificates that were made elsewhere, however many', 
   ])
     shown.push(await cluster.show(`certs revoke lab root --dry-run ${options}`.trim()));
   shown.push(await cluster.show('certs revoke lab nobody --dry-run'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('../certs/revoke.txt');
+  await expect(shown.join('\n')).toMatchFileSnapshot('../../features/certs/revoke.txt');
 });

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import type { FileFact } from '../../../src/base/facts.ts';
 import { RememberedSecrets } from '../../../src/ca/remembered-secrets.ts';
-import { findCaInFacts, inspectCaFile } from '../../../src/commands/app/find-ca.ts';
 import { acceptTypedAddress, confirmTyped } from '../../../src/commands/app/typed-address.ts';
 import type { Interaction } from '../../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
+import { findCaInFacts, inspectCaFile } from '../../../src/runner/find-ca.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { createFolder } from '../../create-folder.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { NEW_CLUSTER_RELEASE } from '../../../src/etcd/new-cluster-release.ts';
 import { ANSWERABLE_QUESTIONS, toFlagName } from '../../../src/wizard/preset-answers.ts';
-import { startMirror } from '../../replay/archive/mirror.ts';
+import { startMirror } from '../../engine/archive/mirror.ts';
 import { Home } from '../command.ts';
 
 const home = new Home();

@@ -1,8 +1,8 @@
 /** The health pane's keys, and when it and the home screen ask the clusters again. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { sampleHealth } from '../../../components/features/members/table.ts';
 import { HealthPane, type HealthPaneProps } from '../../../components/screens/health-pane.tsx';
 import { Home } from '../../../components/screens/home.tsx';
-import { sampleHealth } from '../../../components/screens/member-table.ts';
 import { HomeMemory } from '../../../components/screens/saved-clusters.ts';
 import type { ProfileStatus } from '../../../src/health/status.ts';
 import type { ClusterHealth, HealthSource } from '../../../src/health/types.ts';

@@ -1,9 +1,9 @@
 /** Pages of a saved cluster with what was typed before, with mistakes, and with answers that come late. */
 import { expect, test, vi } from 'vitest';
+import { KeysPage } from '../../../components/features/snapshots/keys-page.tsx';
 import { PromptQueue } from '../../../components/prompt-queue.ts';
 import { AdoptFound } from '../../../components/screens/adopt-found.tsx';
 import { ClusterScreens, type ClusterScreensProps } from '../../../components/screens/cluster.tsx';
-import { KeysPage } from '../../../components/screens/keys-page.tsx';
 import { HomeMemory } from '../../../components/screens/saved-clusters.ts';
 import type { AppServices } from '../../../components/services.ts';
 import { WizardError } from '../../../src/base/errors.ts';

@@ -1,0 +1,117 @@
+/** Asks by which service the hosts write to their owner. */
+
+import { type ReactNode, useState } from 'react';
+import { t } from '../../../src/base/language.ts';
+import type { NotifyWay } from '../../../src/profile/notify-services.ts';
+import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { Frame } from '../../frame.tsx';
+import { useBindings } from '../../keys.tsx';
+import { BLANK, bold, dim, line, paragraph } from '../../lines.ts';
+import { MenuScreen } from '../../screens/menu-screen.tsx';
+import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
+import { useLoaded } from '../../use-loaded.ts';
+import { useForm } from '../../widgets/form.ts';
+import type { OperationPageProps } from '../snapshots/restore-page.tsx';
+import { findWrongField, listWays, type Way } from './services.ts';
+
+export function NotifyPage(props: OperationPageProps): ReactNode {
+  const { name, services, last, onBack } = props;
+  const { value: saved, error } = useLoaded(() => services.loadProfile(name));
+  if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
+  if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
+  const { notify } = saved.profile;
+  const typed = last?.kind === 'notify' && last.to !== undefined ? { ...last, to: last.to } : undefined;
+  return <Ways {...props} present={notify} typed={typed} />;
+}
+
+interface WaysProps extends OperationPageProps {
+  /** As the profile has it. */
+  present: NotifyWay | undefined;
+  /** Asked for before. */
+  typed: NotifyWay | undefined;
+}
+
+function Ways({ name, present, typed, message, onOperate, onBack }: WaysProps): ReactNode {
+  const [ways] = useState(() => listWays(name, typed ?? present));
+  const [chosen, setChosen] = useState<Way>();
+  const start = (way: NotifyWay) => onOperate({ kind: 'notify', ...way });
+  if (chosen !== undefined)
+    return <WayForm name={name} way={chosen} onDone={start} onBack={() => setChosen(undefined)} />;
+  return (
+    <MenuScreen
+      title={line(bold(name), dim(t`   messages`))}
+      head={[
+        line(
+          ' ',
+          present === undefined
+            ? t`The hosts watch each other, and write when the cluster needs help.`
+            : t`The hosts write to ${present.to}.`,
+        ),
+        BLANK,
+      ]}
+      entries={[
+        ...ways.map((way) => ({
+          title: way.title,
+          detail: way.detail,
+          run: () => (way.fields.length === 0 ? start(way.build([])) : setChosen(way)),
+        })),
+        ...(present === undefined
+          ? []
+          : [
+              {
+                title: t`End it`,
+                detail: t`nobody writes any more`,
+                run: () => onOperate({ kind: 'notify', off: true }),
+              },
+            ]),
+      ]}
+      message={message}
+      about={t`They do so also while this computer is off: when a member is down, a disk fills up, a certificate is not renewed. Each host sends a test message at once. Nothing is changed before you have seen the plan.`}
+      onBack={onBack}
+    />
+  );
+}
+
+interface WayFormProps {
+  name: string;
+  way: Way;
+  onDone(way: NotifyWay): void;
+  onBack(): void;
+}
+
+function WayForm({ name, way, onDone, onBack }: WayFormProps): ReactNode {
+  const { columns } = useWindowSize();
+  const [values, setValues] = useState(() => way.fields.map(({ value }) => value));
+  const [wrong, setWrong] = useState<string>();
+  const submit = () => {
+    const typed = values.map((value) => value.trim());
+    const field = findWrongField(way, typed);
+    if (field === undefined) return onDone(way.build(typed));
+    setWrong(field.label);
+    form.setIndex(way.fields.indexOf(field));
+  };
+  const form = useForm(
+    way.fields.map((field, index) => ({
+      ...field,
+      value: values[index] ?? '',
+      ...(wrong === field.label && { warning: t`It should look like this: ${field.placeholder}` }),
+    })),
+    {
+      cells: columns,
+      verb: t`see the plan`,
+      onChange: (index, text) => {
+        setWrong(undefined);
+        setValues(values.with(index, text));
+      },
+      onEnd: submit,
+    },
+  );
+  useBindings([{ keys: ['escape'], hint: t`back`, run: onBack }]);
+  return (
+    <Frame
+      title={line(bold(name), dim(`   ${way.title}`))}
+      body={[form.lines, BLANK, paragraph(way.about, columns - 2, { indent: 1, role: 'dim' })]}
+      about={t`The password or token is asked for next. Only root can read it on the hosts, and only you on this computer.`}
+    />
+  );
+}

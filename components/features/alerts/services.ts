@@ -1,0 +1,101 @@
+/** The services by which hosts write to their owner, and what has to be asked for each. Its secret is asked for when the run begins. */
+import { t } from '../../../src/base/language.ts';
+import { findService, isMailServer, type NotifyService, type NotifyWay } from '../../../src/profile/notify-services.ts';
+
+export interface WayField {
+  label: string;
+  value: string;
+  placeholder: string;
+}
+
+export interface Way {
+  service: NotifyService;
+  title: string;
+  detail: string;
+  /** What the user should know while the fields are filled in. */
+  about: string;
+  fields: WayField[];
+  build(values: readonly string[]): NotifyWay;
+}
+
+/** @param present shown in the fields of its service */
+export function listWays(cluster: string, present?: NotifyWay): Way[] {
+  const known = present && findService(present.to);
+  const before = (service: NotifyService) => (known?.service === service ? known.parts : []);
+  const [ntfy, topic] = before('ntfy');
+  const [matrix, room] = before('matrix');
+  const [address] = before('mail');
+  const [program] = before('command');
+  return [
+    {
+      service: 'ntfy',
+      title: t`Phone`,
+      detail: t`by the free app ntfy, without an account`,
+      about: t`In the app ntfy subscribe to this topic. Who knows its name can read it, so it is one that nobody guesses.`,
+      fields: [
+        { label: t`Topic`, value: topic ?? `${cluster}-${createSuffix()}`, placeholder: 'homelab-7f3a91c2d05e' },
+        { label: t`Server`, value: ntfy ?? 'https://ntfy.sh', placeholder: 'https://ntfy.sh' },
+      ],
+      build: ([name = '', server = '']) => ({ to: `ntfy:${trimEnd(server)}/${name}` }),
+    },
+    {
+      service: 'mail',
+      title: t`E-mail`,
+      detail: t`by your mail provider or a server at home`,
+      about: t`Without a login the server has to take mail from the hosts as it is. Many providers want a password for this program alone.`,
+      fields: [
+        { label: t`To`, value: address ?? '', placeholder: 'you@example.org' },
+        { label: t`Mail server`, value: present?.server ?? '', placeholder: 'smtps://smtp.example.org' },
+        { label: t`Login`, value: present?.login ?? '', placeholder: t`empty if it asks for none` },
+      ],
+      build: ([to = '', server = '', login = '']) => ({
+        to: `mail:${to}`,
+        server: server.includes('://') ? trimEnd(server) : `smtps://${server}`,
+        ...(login !== '' && { login }),
+      }),
+    },
+    {
+      service: 'matrix',
+      title: 'Matrix',
+      detail: t`into a room, such as one of Element`,
+      about: t`The account that writes has to be in the room, and the room not encrypted. Its id is in the room’s settings, under Advanced.`,
+      fields: [
+        { label: t`Server`, value: matrix ?? '', placeholder: 'https://matrix.example.org' },
+        { label: t`Room`, value: room ?? '', placeholder: '!ROOM:example.org' },
+      ],
+      build: ([server = '', id = '']) => ({ to: `matrix:${trimEnd(server)}/${id}` }),
+    },
+    {
+      service: 'webhook',
+      title: t`Webhook`,
+      detail: t`Slack, Discord, Home Assistant and others`,
+      about: '',
+      fields: [],
+      build: () => ({ to: 'webhook' }),
+    },
+    {
+      service: 'command',
+      title: t`Program of your own`,
+      detail: t`which the hosts start with each message`,
+      about: t`It is on each host. Root starts it, so that root alone may be able to replace it.`,
+      fields: [{ label: t`Path`, value: program ?? '', placeholder: '/usr/local/bin/tell' }],
+      build: ([path = '']) => ({ to: `command:${path}` }),
+    },
+  ];
+}
+
+const trimEnd = (url: string): string => url.replace(/\/+$/, '');
+
+/** Of a topic that everybody could read who knows its name. */
+const createSuffix = (): string => crypto.randomUUID().replaceAll('-', '').slice(0, 12);
+
+/** @returns the first field that cannot be right, and an example for it */
+export function findWrongField({ fields, build }: Way, values: readonly string[]): WayField | undefined {
+  const { to, server } = build(values);
+  if (server !== undefined && !isMailServer(server)) return fields[1];
+  if (findService(to) !== undefined) return undefined;
+  // Each value with the examples of the others.
+  const isRight = (index: number) =>
+    findService(build(fields.map(({ placeholder }, at) => (at === index ? (values[at] ?? '') : placeholder))).to);
+  return fields.find((_, index) => !isRight(index)) ?? fields[0];
+}

@@ -1,0 +1,67 @@
+/** Who renews the certificates of a cluster while its owner does something else. */
+import { type ReactNode, useState } from 'react';
+import { asWizardError } from '../../../src/base/errors.ts';
+import { t } from '../../../src/base/language.ts';
+import { nameProgram } from '../../../src/base/program-name.ts';
+import type { ProfileFile } from '../../../src/profile/schema.ts';
+import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { BLANK, bold, dim, line, paragraph } from '../../lines.ts';
+import { MenuScreen } from '../../screens/menu-screen.tsx';
+import type { ClusterPageProps } from '../../services.ts';
+import { useLoaded } from '../../use-loaded.ts';
+
+export interface AutomaticRenewalProps extends ClusterPageProps {
+  /** Shows the plan of changed settings. */
+  onChange(apply: (file: ProfileFile) => ProfileFile): void;
+  onRemind(): void;
+}
+
+export function AutomaticRenewal({ name, services, onChange, onRemind, onBack }: AutomaticRenewalProps): ReactNode {
+  const { columns } = useWindowSize();
+  const vault = useLoaded(() => services.loadProfile(name)).value?.profile.ca.vault;
+  const [result, setResult] = useState<string[]>([]);
+  const run = (work: Promise<string[]>) => {
+    setResult([t`One moment…`]);
+    void work.then(setResult, (thrown: unknown) => setResult([asWizardError(thrown).message]));
+  };
+  const isOn = vault?.renewOnHosts === true;
+  const setOnHosts = ({ ca, ...file }: ProfileFile): ProfileFile =>
+    ca?.vault === undefined ? { ...file, ca } : { ...file, ca: { ...ca, vault: { ...ca.vault, renewOnHosts: !isOn } } };
+  return (
+    <MenuScreen
+      title={line(bold(name), dim(t`   automatic renewal`))}
+      entries={[
+        {
+          title: t`By this computer`,
+          detail: t`every few hours, while it is on`,
+          run: () => run(services.setUpTimer(name)),
+        },
+        {
+          title: t`No longer by this computer`,
+          detail: t`removes its timer`,
+          run: () => run(services.removeTimer(name)),
+        },
+        ...(vault === undefined
+          ? []
+          : [
+              {
+                title: isOn ? t`No longer by the hosts` : t`By the hosts`,
+                detail: t`each with its own login for Vault; shows the plan first`,
+                run: () => onChange(setOnHosts),
+              },
+            ]),
+        { title: t`By you`, detail: t`write an entry for your calendar`, run: onRemind },
+      ]}
+      tail={
+        result.length > 0 && [
+          BLANK,
+          result.map((text) =>
+            paragraph(nameProgram(text.trim()), columns - 2, { indent: text.startsWith(' ') ? 3 : 1 }),
+          ),
+        ]
+      }
+      about={t`Certificates are renewed once two thirds of their life are over. A timer cannot answer questions, so that this computer first tries whether it gets into the hosts without any.`}
+      onBack={onBack}
+    />
+  );
+}

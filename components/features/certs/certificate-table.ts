@@ -1,0 +1,177 @@
+import { formatCertificate, getClientName } from '../../../src/base/certificate-name.ts';
+import { formatCount, formatDaysLeft } from '../../../src/base/format.ts';
+import { t } from '../../../src/base/language.ts';
+import type { ExpiryRow } from '../../../src/plan/expiry-table.ts';
+import { formatTime } from '../../../src/terminal/units.ts';
+import {
+  BLANK,
+  bad,
+  bold,
+  dim,
+  type Line,
+  line,
+  notice,
+  ok,
+  paragraph,
+  type Rows,
+  renderPointer,
+  renderStep,
+  type Span,
+  warn,
+} from '../../lines.ts';
+import type { CertificateFacts } from '../../services.ts';
+import { type Cell, type Column, renderTable } from '../../widgets/table.ts';
+import { renderCertificate } from './certificate-details.ts';
+
+const WORST: readonly ExpiryRow['state'][] = ['expired', 'unreadable', 'missing', 'due', 'fine'];
+
+/** This machine has no record, and the host was not checked, so its state is unknown. */
+const isUnknown = ({ state, recorded }: ExpiryRow): boolean => state === 'missing' && recorded === true;
+
+/** Problems first, then by expiry date. */
+export function sortWorstFirst(rows: readonly ExpiryRow[]): ExpiryRow[] {
+  const rank = (row: ExpiryRow) => (isUnknown(row) ? WORST.length : WORST.indexOf(row.state));
+  return rows.toSorted(
+    (a, b) =>
+      rank(a) - rank(b) || (a.daysLeft ?? Number.POSITIVE_INFINITY) - (b.daysLeft ?? Number.POSITIVE_INFINITY) || 0,
+  );
+}
+
+/** For example "28 days, due". */
+function renderDaysLeft(row: ExpiryRow): Span {
+  const { state, daysLeft = 0 } = row;
+  if (isUnknown(row)) return dim(t`· not known here`);
+  switch (state) {
+    case 'expired':
+      return bad(`✗ ${formatDaysLeft(daysLeft)}`);
+    case 'missing':
+      return bad(t`✗ missing`);
+    case 'unreadable':
+      return bad(t`✗ cannot be read`);
+    case 'due':
+      return warn(t`▲ ${formatCount(daysLeft, 'day')}, due`);
+    case 'fine':
+      return ok(`✓ ${formatCount(daysLeft, 'day')}`);
+  }
+}
+
+export const getPlace = ({ host }: ExpiryRow): string => (host === 'controller' ? t`this machine` : host);
+
+const PURPOSES: Record<string, string> = {
+  server: t`its clients`,
+  peer: t`other members`,
+  client: t`programs there`,
+  apiserver: t`the API server`,
+  CA: t`signing`,
+  'peer CA': t`signing members`,
+};
+
+const getPurpose = ({ certificate }: ExpiryRow): string =>
+  PURPOSES[certificate] ?? getClientName(certificate) ?? certificate;
+
+/** Omits the cluster's name, which the page's title contains. */
+const getSigner = ({ issuer = '' }: ExpiryRow, cluster: string): string =>
+  issuer.startsWith(`${cluster} etcd `) ? issuer.slice(`${cluster} etcd `.length) : issuer;
+
+export function renderCertificateTable(
+  cluster: string,
+  rows: readonly ExpiryRow[],
+  chosen: number,
+  cells: number,
+): Line[] {
+  const columns: Column[] = [
+    { title: t`where`, drop: 0, max: 20 },
+    { title: t`certificate`, drop: 0, max: 24 },
+    { title: t`left`, drop: 0, min: 14 },
+    { title: t`signed by`, drop: 1, max: 26 },
+    { title: t`for`, drop: 2 },
+    { title: t`expires`, drop: 3 },
+    { title: t`names it covers`, drop: 4, max: 60 },
+  ];
+  return renderTable({
+    columns,
+    cells,
+    lead: (index) => line(' ', renderPointer(index === chosen)),
+    rows: rows.map((row, index): Cell[] => [
+      index === chosen ? bold(getPlace(row)) : getPlace(row),
+      formatCertificate(row.certificate),
+      renderDaysLeft(row),
+      row.info?.selfSigned ? dim(t`itself`) : getSigner(row, cluster),
+      dim(getPurpose(row)),
+      row.notAfter === undefined ? '' : formatTime(row.notAfter).slice(0, 10),
+      dim(row.names.join(' ')),
+    ]),
+  });
+}
+
+/** Describes whether the table shows records or the state on the hosts. */
+export function renderSource({ inspectedAt, rows, failed }: CertificateFacts): Line {
+  const hosts = new Set(rows.flatMap(({ host }) => (host === 'controller' ? [] : host)));
+  const put = t`as installed from this machine`;
+  return line(
+    ' ',
+    dim(
+      inspectedAt === undefined
+        ? t`${put}; press l to check the hosts`
+        : failed.length === hosts.size
+          ? t`${put}; no host could be checked`
+          : t`as found on the hosts at ${formatTime(inspectedAt).slice(11)}`,
+    ),
+  );
+}
+
+/** The most important warning comes first. */
+export function renderWarnings(
+  name: string,
+  { rows, failed, pendingRequests, rotation }: CertificateFacts,
+  cells: number,
+): Rows {
+  const isCa = ({ certificate }: ExpiryRow) => certificate.endsWith('CA');
+  const leaves = rows.filter((row) => !isCa(row) && !isUnknown(row));
+  const count = (...states: ExpiryRow['state'][]) => leaves.filter(({ state }) => states.includes(state)).length;
+  const [expired, due] = [count('expired'), count('due')];
+  const old = [expired > 0 && t`${expired} expired`, due > 0 && t`${due} due`].filter(Boolean).join(', ');
+  const isNew = rows.every(({ state }) => state === 'missing');
+  const say = (severity: 'bad' | 'warn', text: string) => notice(severity, text, cells - 2);
+  return [
+    failed[0] !== undefined &&
+      say(
+        'warn',
+        t`${failed.map(({ host }) => host).join(', ')} could not be checked, so the table shows what was last installed there. ${failed[0].what}`,
+      ),
+    old !== '' &&
+      say(expired > 0 ? 'bad' : 'warn', t`${old}: r renews, one member after the other; the cluster stays up.`),
+    isNew && say('warn', t`Nothing has been installed from this machine yet: replay the cluster to set it up.`),
+    !isNew &&
+      count('missing', 'unreadable') > 0 &&
+      say('bad', t`Replay the cluster to replace what is missing or cannot be read.`),
+    rotation !== undefined
+      ? say('warn', t`${rotation} n goes on.`)
+      : rows.some((row) => isCa(row) && (row.state === 'due' || row.state === 'expired')) &&
+        say(
+          'warn',
+          rows.some((row) => isCa(row) && row.state === 'expired')
+            ? t`A CA has expired, and everything it signed with it: n replaces it.`
+            : t`A CA expires soon, and everything it signed with it: n replaces it.`,
+        ),
+    pendingRequests !== undefined && [
+      say('warn', t`${pendingRequests}. To see them, and to import what comes back signed:`),
+      renderStep(`etcd-wizard certs requests ${name}`, cells, 3),
+      renderStep(`etcd-wizard certs import ${name} FILE...`, cells, 3),
+    ],
+  ];
+}
+
+export function renderCertificateDetail(row: ExpiryRow, cells: number, now: number): Rows {
+  const why = isUnknown(row)
+    ? t`This machine has no record of it: it was installed from another machine, or never. Press l to check the hosts.`
+    : row.state === 'missing'
+      ? t`There is no such file. Replay the cluster to create it.`
+      : t`There is a file, but it is not a readable certificate. Replay the cluster to replace it.`;
+  return [
+    line('   ', renderDaysLeft(row), dim(`   ${row.recorded ? t`as installed from this machine` : t`as found there`}`)),
+    line('   ', dim(t`for `), getPurpose(row)),
+    BLANK,
+    row.info === undefined ? paragraph(why, cells - 2, { indent: 3 }) : renderCertificate(row.info, cells, now),
+  ];
+}

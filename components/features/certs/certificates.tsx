@@ -1,0 +1,258 @@
+/** Certificates of a saved cluster: expiry, details, renewal and client bundles. */
+
+import { type ReactNode, useEffect, useState } from 'react';
+import { formatCertificate, getClientName } from '../../../src/base/certificate-name.ts';
+import { t } from '../../../src/base/language.ts';
+import { flatten } from '../../../src/base/nested.ts';
+import type { ExpiryRow } from '../../../src/plan/expiry-table.ts';
+import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { Frame } from '../../frame.tsx';
+import { useBindings } from '../../keys.tsx';
+import { BLANK, bold, dim, line, renderError, spinner } from '../../lines.ts';
+import { type PromptQueue, usePrompt } from '../../prompt-queue.ts';
+import { PromptScreen } from '../../screens/prompt-screen.tsx';
+import { ProposalScreen } from '../../screens/proposal-screen.tsx';
+import { SaveScreen } from '../../screens/save-screen.tsx';
+import type { AppServices, ClusterPageProps } from '../../services.ts';
+import { useLoaded } from '../../use-loaded.ts';
+import { useSelect } from '../../widgets/select.ts';
+import { AutomaticRenewal, type AutomaticRenewalProps } from './automatic-renewal.tsx';
+import {
+  getPlace,
+  renderCertificateDetail,
+  renderCertificateTable,
+  renderSource,
+  renderWarnings,
+  sortWorstFirst,
+} from './certificate-table.ts';
+import { ExportClient } from './export-client.tsx';
+
+export interface CertificatesProps extends ClusterPageProps {
+  prompts: PromptQueue;
+  message?: string;
+  onRenew(which: 'due' | 'all'): void;
+  onRotateCa(): void;
+  onRevoke(client: string): void;
+  onChange: AutomaticRenewalProps['onChange'];
+}
+
+interface View {
+  at: 'list' | 'detail' | 'export' | 'remind' | 'automatic' | 'import';
+  row?: ExpiryRow;
+}
+
+export function Certificates(props: CertificatesProps): ReactNode {
+  const { name, services, prompts } = props;
+  const certificates = useCertificates(name, services, prompts);
+  const [{ at, row }, setView] = useState<View>({ at: 'list' });
+  const prompt = usePrompt(prompts);
+  const onBack = () => setView({ at: 'list', row });
+  if (prompt !== undefined) return <PromptScreen prompt={prompt} />;
+  if (at === 'export') {
+    return (
+      <ExportClient name={name} services={services} first={getClientName(row?.certificate ?? '')} onBack={onBack} />
+    );
+  }
+  if (at === 'remind')
+    return (
+      <SaveScreen
+        title={t`A reminder for ${name}`}
+        description={t`Writes a file that calendars open: an entry a month before the first certificate expires, with the command that renews it.`}
+        label={t`File`}
+        initial={`./${name}.ics`}
+        save={(file, replace) => services.saveReminder(name, file, replace, certificates.facts?.rows)}
+        permissions={t`Open it with your calendar. After a renewal, a new file replaces the entry.`}
+        onDone={onBack}
+      />
+    );
+  if (at === 'automatic')
+    return <AutomaticRenewal {...props} onRemind={() => setView({ at: 'remind', row })} onBack={onBack} />;
+  if (at === 'import')
+    return (
+      <ProposalScreen
+        title={line(bold(name), dim(t`   import certificates`))}
+        description={t`Takes in what the external CA has signed, in any form and order; a replay installs it.`}
+        label={t`Files`}
+        placeholder="~/Downloads/pi1.cer, ~/Downloads/pi2.cer"
+        proposals={[]}
+        about={t`PEM, DER or PKCS#7. Each certificate is compared with its request. Nothing is changed on any host.`}
+        check={(files) => services.importCertificates(name, files)}
+        onDone={() => {
+          certificates.reload();
+          onBack();
+        }}
+        verb={t`import`}
+        onBack={onBack}
+      />
+    );
+  if (at === 'detail' && row !== undefined)
+    return <Detail name={name} row={row} onExport={() => setView({ at: 'export', row })} onBack={onBack} />;
+  return <List {...props} {...certificates} first={row} onView={setView} />;
+}
+
+/** Shows the records of this machine at once. Hosts are checked on request; leaving the screen cancels that. */
+function useCertificates(name: string, services: AppServices, prompts: PromptQueue) {
+  /** Checks of the hosts so far. */
+  const [checks, setChecks] = useState(0);
+  const [stop] = useState(() => new AbortController());
+  useEffect(
+    () => () => {
+      stop.abort();
+      prompts.declineAll();
+    },
+    [stop, prompts],
+  );
+  const [imports, setImports] = useState(0);
+  const recorded = useLoaded(() => services.listCertificates(name), String(imports));
+  const found = useLoaded(async () => {
+    if (checks === 0) return undefined;
+    return services.listCertificates(name, { interaction: prompts.interaction, signal: stop.signal });
+  }, String(checks));
+  return {
+    facts: found.value ?? recorded.value,
+    error: found.error ?? recorded.error,
+    isInspecting: checks > 0 && found.value === undefined && found.error === undefined,
+    inspect: () => setChecks(checks + 1),
+    reload: () => (checks > 0 ? setChecks(checks + 1) : setImports(imports + 1)),
+  };
+}
+
+interface ListProps extends CertificatesProps, ReturnType<typeof useCertificates> {
+  first?: ExpiryRow;
+  onView(view: View): void;
+}
+
+function List({
+  name,
+  facts,
+  error,
+  isInspecting,
+  inspect,
+  first,
+  message,
+  onRenew,
+  onRotateCa,
+  onRevoke,
+  onBack,
+  onView,
+}: ListProps) {
+  const { columns } = useWindowSize();
+  const rows = facts === undefined ? [] : sortWorstFirst(facts.rows);
+  const before = rows.findIndex((row) => row.host === first?.host && row.certificate === first.certificate);
+  const [index] = useSelect({
+    count: rows.length,
+    initial: Math.max(0, before),
+    verb: t`details`,
+    onChoose: (at) => onView({ at: 'detail', row: rows[at] }),
+  });
+  const client = getClientName(rows[index]?.certificate ?? '');
+  useBindings([
+    {
+      keys: ['r'],
+      hint: t`renew due`,
+      help: t`renew what is due; shows the plan first`,
+      run: () => onRenew('due'),
+    },
+    {
+      keys: ['R'],
+      hint: t`renew all`,
+      help: t`renew all, also those that are not due; shows the plan first`,
+      run: () => onRenew('all'),
+    },
+    {
+      keys: ['n'],
+      hint: facts?.rotation === undefined ? t`new CA` : t`go on with new CA`,
+      help: t`replace the CA in three phases; shows the plan of each first`,
+      run: onRotateCa,
+    },
+    {
+      keys: ['s'],
+      hint: t`save`,
+      help: t`write a client’s certificate, key and CA`,
+      run: () => onView({ at: 'export', row: rows[index] }),
+    },
+    client !== undefined && {
+      keys: ['x'],
+      hint: t`revoke`,
+      help: t`have members refuse all certificates that this client has had; shows the plan first`,
+      run: () => onRevoke(client),
+    },
+    facts !== undefined && {
+      keys: ['i'],
+      help: t`write an entry for your calendar`,
+      run: () => onView({ at: 'remind', row: rows[index] }),
+    },
+    facts?.pendingRequests !== undefined && {
+      keys: ['g'],
+      hint: t`import`,
+      help: t`take in what the external CA has signed`,
+      run: () => onView({ at: 'import', row: rows[index] }),
+    },
+    {
+      keys: ['o'],
+      hint: t`automatic`,
+      help: t`have them renewed by themselves, or end that`,
+      run: () => onView({ at: 'automatic', row: rows[index] }),
+    },
+    !isInspecting && {
+      keys: ['l'],
+      hint: t`check hosts`,
+      help: t`read them from the hosts over SSH; may ask for a password`,
+      run: inspect,
+    },
+    { keys: ['escape', 'q'], hint: t`back`, run: onBack },
+  ]);
+  const head = isInspecting
+    ? line(' ', dim(t`${spinner} checking the hosts over SSH…`))
+    : facts === undefined
+      ? line(' ', dim(error === undefined ? t`${spinner} reading the records of this machine` : ''))
+      : renderSource(facts);
+  const warnings = facts === undefined ? [] : flatten(renderWarnings(name, facts, columns));
+  return (
+    <Frame
+      title={line(bold(name), dim(t`   certificates`))}
+      head={head}
+      body={[
+        facts !== undefined && renderCertificateTable(name, rows, index, columns),
+        error !== undefined && [BLANK, renderError(error, columns)],
+      ]}
+      tail={warnings.length > 0 && [BLANK, warnings]}
+      message={message}
+      about={t`Every certificate of the cluster, the worst first. Each host has one for its clients, one for the other members and one for its own client tools; the CAs sign them all. Members are renewed one at a time, so the cluster stays up. A certificate is due for renewal after two thirds of its life.`}
+    />
+  );
+}
+
+interface DetailProps {
+  name: string;
+  row: ExpiryRow;
+  onExport(): void;
+  onBack(): void;
+}
+
+function Detail({ name, row, onExport, onBack }: DetailProps): ReactNode {
+  const { columns } = useWindowSize();
+  const [now] = useState(() => Date.now());
+  useBindings([
+    getClientName(row.certificate) !== undefined && {
+      keys: ['s'],
+      hint: t`save`,
+      help: t`write this client’s files to a folder`,
+      run: onExport,
+    },
+    { keys: ['escape', 'q', 'enter'], label: 'esc', hint: t`back`, run: onBack },
+  ]);
+  return (
+    <Frame
+      title={line(
+        bold(name),
+        dim(t`   certificate `),
+        bold(formatCertificate(row.certificate)),
+        dim(t` on `),
+        bold(getPlace(row)),
+      )}
+      body={renderCertificateDetail(row, columns, now)}
+      about={t`The names are those at which it can be reached: a client that uses any other name refuses it. The fingerprint is openssl’s SHA-256.`}
+    />
+  );
+}

@@ -1,0 +1,43 @@
+import { type ReactNode, useState } from 'react';
+import { t } from '../../../src/base/language.ts';
+import { bold, line } from '../../lines.ts';
+import { MenuScreen } from '../../screens/menu-screen.tsx';
+import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
+import { SaveScreen } from '../../screens/save-screen.tsx';
+import type { ClusterPageProps } from '../../services.ts';
+import { useLoaded } from '../../use-loaded.ts';
+
+export function ExportClient({
+  name,
+  services,
+  first,
+  onBack: onDone,
+}: ClusterPageProps & { first?: string }): ReactNode {
+  const { value: saved, error } = useLoaded(() => services.loadProfile(name));
+  const [chosen, setChosen] = useState<string>();
+  if (error !== undefined) return <ErrorScreen error={error} onBack={onDone} />;
+  if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onDone} />;
+  const clients = saved.profile.certificates.clients.map(({ commonName }) => commonName);
+  const client = clients.length === 1 ? clients[0] : chosen;
+  if (client === undefined)
+    return (
+      <MenuScreen
+        title={line(bold(name), t`   which client?`)}
+        entries={clients.map((each) => ({ title: each, run: () => setChosen(each) }))}
+        initial={Math.max(0, clients.indexOf(first ?? ''))}
+        about={t`Clients are listed in the profile under certificates.clients; root may do everything.`}
+        onBack={onDone}
+      />
+    );
+  return (
+    <SaveScreen
+      title={t`Export ${client} of ${name}`}
+      description={t`Writes what a program needs to use the cluster as "${client}": ca.pem, ${client}.pem and its key, ${client}-key.pem. The key grants all rights of ${client}, so copy it over encrypted connections only.`}
+      label={t`Folder`}
+      initial={`./${name}-${client}`}
+      save={(folder, replace) => services.exportClient(name, client, folder, replace)}
+      permissions={t`${client}-key.pem can only be read by you (0600); the certificates are not secret.`}
+      onDone={onDone}
+    />
+  );
+}

@@ -1,0 +1,143 @@
+/** Shows the configuration for programs that use the cluster, for copying or saving. */
+
+import { type ReactNode, useState } from 'react';
+import { t } from '../../../src/base/language.ts';
+import { nameProgram } from '../../../src/base/program-name.ts';
+import type { HandoffKind } from '../../../src/handoff/types.ts';
+import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { accent, BLANK, bold, dim, type Line, line, paragraph, renderError, spinner, width } from '../../lines.ts';
+import { MenuScreen } from '../../screens/menu-screen.tsx';
+import { SaveScreen } from '../../screens/save-screen.tsx';
+import { TextPage, toCommandLine, toPageText } from '../../screens/text-page.tsx';
+import type { ClusterPageProps } from '../../services.ts';
+import { useLoaded } from '../../use-loaded.ts';
+import { FILE_EXTENSIONS, FORMAT_DESCRIPTIONS, HANDOFF_TARGETS, type HandoffTarget } from './targets.ts';
+
+export function Handoffs({ name, services, onBack }: ClusterPageProps): ReactNode {
+  const [chosen, setChosen] = useState(0);
+  const [open, setOpen] = useState(false);
+  const consumer = HANDOFF_TARGETS[chosen];
+  if (open && consumer !== undefined)
+    return <HandoffText {...{ name, services, consumer }} onBack={() => setOpen(false)} />;
+  return (
+    <MenuScreen
+      title={line(bold(name), dim(t`   connect a program`))}
+      head={[line(' ', dim(t`What will use the cluster? Nothing is changed anywhere.`)), BLANK]}
+      entries={HANDOFF_TARGETS.map((target, index) => ({
+        ...target,
+        run: () => {
+          setChosen(index);
+          setOpen(true);
+        },
+      }))}
+      initial={chosen}
+      about={t`A hand-off is ready-to-paste configuration for whatever uses the cluster: its endpoints, and where the certificates are. It never contains a key.`}
+      onBack={onBack}
+    />
+  );
+}
+
+function HandoffText({ name, services, consumer, onBack }: ClusterPageProps & { consumer: HandoffTarget }): ReactNode {
+  const { columns } = useWindowSize();
+  const { kind, formats, title, installs } = consumer;
+  const [at, setAt] = useState(0);
+  const [saving, setSaving] = useState(false);
+  const format = formats[at % formats.length] ?? '';
+  // Shows the text at once, and again after testing its files on the members.
+  const render = (check: boolean) => () => services.renderHandoff(name, kind, format, check);
+  const plain = useLoaded(render(false), format);
+  const checked = useLoaded(render(kind !== 'dns'), format);
+  const text = checked.value ?? plain.value;
+  const error = plain.error ?? checked.error;
+  const isLoading = checked.value === undefined && error === undefined;
+  if (saving && text !== undefined)
+    return (
+      <SaveScreen
+        title={t`${name}: save the hand-off for ${title}`}
+        description={t`The text is written to a file on this machine. There is no key in it, only the paths of certificates.`}
+        label={t`File`}
+        initial={`./${getFileName(name, kind, format)}`}
+        save={(file, replace) => services.saveText(file, text.content, replace)}
+        permissions={t`Only you can read it (0600).`}
+        onDone={() => setSaving(false)}
+      />
+    );
+  const command = nameProgram(`etcd-wizard handoff ${kind} ${name} --format ${format}`);
+  // Most users need this line alone.
+  const use = text?.notes.find((note) => note.includes('eval "$('))?.trim();
+  const others = formats.length > 1;
+  return (
+    <TextPage
+      title={line(bold(name), dim(t`   hand-off to `), bold(title))}
+      head={[
+        others && renderFormats(kind, formats, format, columns),
+        use === undefined
+          ? line(' ', width(command) + 12 <= columns && dim(t`printed by `), command)
+          : [line(' ', t`Type this in a shell, and etcdctl works there:`), line('  ', use)],
+        BLANK,
+      ]}
+      body={[
+        error !== undefined && renderError(error, columns),
+        text === undefined && line(' ', dim(error === undefined ? t`${spinner} writing it` : '')),
+        text !== undefined && [
+          toPageText(text.content),
+          isLoading && [BLANK, line(' ', dim(t`${spinner} trying its files on every member`))],
+          text.notes.length > 0 && BLANK,
+          // Indented lines are commands, which are never wrapped.
+          text.notes.map((note) =>
+            /^ {2}/.test(note) ? toCommandLine(note, columns) : paragraph(note, columns - 2, { indent: 1 }),
+          ),
+        ],
+        // Skip commands that the notes already contain.
+        installs.map(({ description, options }) => {
+          const install = nameProgram(`  etcd-wizard handoff ${kind} ${name} ${options}`);
+          return (
+            !text?.notes.includes(install) && [
+              BLANK,
+              paragraph(description, columns - 2, { indent: 1 }),
+              toCommandLine(install, columns),
+            ]
+          );
+        }),
+      ]}
+      keys={[
+        others && [
+          {
+            keys: ['tab'],
+            hint: t`other form`,
+            help: t`the same for another version or place`,
+            run: () => setAt((at + 1) % formats.length),
+          },
+          { keys: ['shift-tab'], run: () => setAt((at + formats.length - 1) % formats.length) },
+        ],
+        text !== undefined &&
+          text.content !== '' && {
+            keys: ['s'],
+            hint: t`save`,
+            help: t`write it to a file; asks where`,
+            run: () => setSaving(true),
+          },
+        { keys: ['escape', 'q'], hint: t`back`, run: onBack },
+      ]}
+      about={t`The text begins at the window’s edge and is never broken, so that it can be copied. Below it is what it needs; run the commands in another terminal.`}
+    />
+  );
+}
+
+const getFileName = (name: string, kind: HandoffKind, format: string): string =>
+  `${name}-${kind}${format === FILE_EXTENSIONS[format] ? '' : `-${format}`}.${FILE_EXTENSIONS[format] ?? 'txt'}`;
+
+/** Lists the formats with the selected one in brackets, and its description if it fits. */
+function renderFormats(kind: HandoffKind, formats: readonly string[], format: string, cells: number): Line {
+  const about = FORMAT_DESCRIPTIONS[`${kind} ${format}`];
+  const all = line(
+    ' ',
+    dim(t`form`),
+    ...formats.flatMap((each) => [
+      '  ',
+      each === format ? line(accent('['), bold(each), accent(']')) : dim(` ${each} `),
+    ]),
+  );
+  const whole = about === undefined ? all : line(all, '   ', dim(about));
+  return width(whole) <= cells ? whole : all;
+}

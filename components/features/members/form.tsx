@@ -1,0 +1,89 @@
+/** Asks where a member’s host is: of a new one, or of one that has moved. */
+
+import { type ReactNode, useState } from 'react';
+import { t } from '../../../src/base/language.ts';
+import type { Profile } from '../../../src/profile/schema.ts';
+import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { describeFailures, parseHosts } from '../../../src/wizard/host-lines.ts';
+import { formatHost, formatLogin } from '../../../src/wizard/hosts.ts';
+import { Frame } from '../../frame.tsx';
+import { LEVEL, useBindings } from '../../keys.tsx';
+import { BLANK, bold, dim, line, notice, paragraph } from '../../lines.ts';
+import type { MemberEdit } from '../../operations.ts';
+import { useTextInput } from '../../widgets/text-input.ts';
+
+export interface MemberFormProps {
+  profile: Profile;
+  /** The member that is replaced or has a new address; absent: one more joins. */
+  member?: string;
+  /** It stays the same member, at another address. */
+  hasMoved?: boolean;
+  onDone(edit: MemberEdit): void;
+  onCancel(): void;
+}
+
+export function MemberForm({ profile, member, hasMoved = false, onDone, onCancel }: MemberFormProps): ReactNode {
+  const { columns } = useWindowSize();
+  const former = profile.hosts.find(({ name }) => name === member);
+  const others = profile.hosts.filter((host) => host !== former);
+  const [text, setText] = useState(() => {
+    if (former === undefined) return '';
+    return hasMoved ? formatLogin(former) : formatHost({ ...former, zone: undefined });
+  });
+  const [problem, setProblem] = useState<string>();
+  const change = (next: string) => {
+    setProblem(undefined);
+    setText(next);
+  };
+  const submit = () => {
+    const { hosts, failed } = parseHosts(text, others);
+    const [host, ...more] = hosts.slice(others.length);
+    if (host === undefined || more.length > 0 || failed.length > 0)
+      return setProblem(describeFailures(failed) ?? t`Type one host, such as pi@10.0.11.4.`);
+    const address = formatLogin(host);
+    if (former !== undefined && hasMoved) return onDone({ verb: 'update', name: former.name, address });
+    // Names that stay are not given: only one could be.
+    const keepsNames = host.name === former?.name && host.dnsNames.join() === former.dnsNames.join();
+    const place = keepsNames ? { address } : { address, dnsName: host.dnsNames[0] };
+    onDone(
+      former === undefined
+        ? { verb: 'add', name: host.name, ...place }
+        : { verb: 'replace', name: former.name, newName: host.name, ...place },
+    );
+  };
+  const title =
+    former === undefined
+      ? t`   one more member`
+      : hasMoved
+        ? t`   new address of ${former.name}`
+        : t`   replace ${former.name}`;
+  const { field, warning } = useTextInput({ value: text, placeholder: 'pi@10.0.11.4', onChange: change });
+  useBindings(
+    [
+      text.trim() !== '' && { keys: ['enter'], hint: t`see the plan`, run: submit },
+      { keys: ['ctrl-u'], hint: t`clear`, run: () => change('') },
+      { keys: ['escape'], hint: t`cancel`, run: onCancel },
+    ],
+    { level: LEVEL.widget },
+  );
+  return (
+    <Frame
+      title={line(bold(profile.name), dim(title))}
+      body={[
+        paragraph(
+          former === undefined
+            ? t`Where is its host? The wizard installs etcd there; the others go on meanwhile.`
+            : hasMoved
+              ? t`Which address does its host have now? The member keeps its data; certificates and settings follow.`
+              : t`On which host does it come back? Leave it as it is for the same host with a new disk or a fresh installation.`,
+          columns - 2,
+          { indent: 1 },
+        ),
+        BLANK,
+        line(' ', dim(t`Host: `), field(columns - 8)),
+        (problem ?? warning) !== undefined && [BLANK, notice('warn', problem ?? warning ?? '', columns - 2)],
+      ]}
+      about={t`An address, with the login name if it needs one: pi@10.0.11.4. A name of your choice may stand before it: pi4=pi@10.0.11.4. Nothing is changed before you have seen the plan.`}
+    />
+  );
+}

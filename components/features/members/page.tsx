@@ -1,0 +1,101 @@
+import { type ReactNode, useState } from 'react';
+import { asWizardError } from '../../../src/base/errors.ts';
+import { t } from '../../../src/base/language.ts';
+import type { Profile } from '../../../src/profile/schema.ts';
+import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { Frame } from '../../frame.tsx';
+import { useBindings } from '../../keys.tsx';
+import { BLANK, bold, dim, line, notice, paragraph, spinner } from '../../lines.ts';
+import type { MemberEdit } from '../../operations.ts';
+import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
+import type { ClusterPageProps } from '../../services.ts';
+import { useLoaded } from '../../use-loaded.ts';
+import { useSelect } from '../../widgets/select.ts';
+import { MemberForm } from './form.tsx';
+import { renderMemberTable, sampleHealth } from './table.ts';
+
+export interface MembersPageProps extends ClusterPageProps {
+  /** Selected first; absent: the first one. */
+  member?: string;
+  message?: string;
+  /** Opens the details of a member. */
+  onHealth(index: number): void;
+  onEdit(edit: MemberEdit): void;
+}
+
+export function MembersPage(props: MembersPageProps): ReactNode {
+  const { name, services, onBack } = props;
+  const { value: saved, error } = useLoaded(() => services.loadProfile(name));
+  if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
+  if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
+  return <Members {...props} profile={saved.profile} />;
+}
+
+function Members({
+  name,
+  member,
+  profile,
+  services,
+  message,
+  onHealth,
+  onEdit,
+  onBack,
+}: MembersPageProps & { profile: Profile }): ReactNode {
+  const { columns } = useWindowSize();
+  const check = useLoaded(() => sampleHealth(name, services));
+  const why = check.error === undefined ? undefined : asWizardError(check.error).message;
+  const said = check.value?.quorum ?? why;
+  const { hosts } = profile;
+  const [form, setForm] = useState<{ member?: string; hasMoved?: boolean }>();
+  const [index] = useSelect({
+    count: hosts.length,
+    initial: hosts.findIndex((host) => host.name === member),
+    verb: t`details`,
+    active: form === undefined,
+    onChoose: onHealth,
+  });
+  const chosen = hosts[index]?.name;
+  useBindings([
+    { keys: ['a'], hint: t`add`, help: t`let one more host join; the others go on meanwhile`, run: () => setForm({}) },
+    chosen !== undefined && {
+      keys: ['r'],
+      hint: t`replace`,
+      help: t`put another host, or a new disk, in the place of the selected member; shows the plan first`,
+      run: () => setForm({ member: chosen }),
+    },
+    chosen !== undefined && {
+      keys: ['c'],
+      hint: t`address`,
+      help: t`its host has another address now; shows the plan first`,
+      run: () => setForm({ member: chosen, hasMoved: true }),
+    },
+    chosen !== undefined &&
+      hosts.length > 1 && {
+        keys: ['x'],
+        hint: t`remove`,
+        help: t`take the selected member out of the cluster; shows the plan first`,
+        run: () => onEdit({ verb: 'remove', name: chosen }),
+      },
+    { keys: ['escape', 'q'], hint: t`back`, run: onBack },
+  ]);
+  if (form !== undefined)
+    return <MemberForm profile={profile} {...form} onDone={onEdit} onCancel={() => setForm(undefined)} />;
+  return (
+    <Frame
+      title={line(bold(name), dim(t`   members`))}
+      body={renderMemberTable(profile, check, columns, index)}
+      tail={[
+        BLANK,
+        said === undefined
+          ? line(' ', dim(t`${spinner} asking the members for their roles`))
+          : paragraph(said, columns - 2, { indent: 1, role: why === undefined ? undefined : 'warn' }),
+        check.value?.members.map(
+          ({ name: each, up, remarks: [remark] }) =>
+            remark !== undefined && notice(up ? 'warn' : 'bad', `${each}: ${remark}`, columns - 2),
+        ),
+      ]}
+      message={message}
+      about={t`A member is one etcd. One of them is the leader, through which every write goes; if it fails, the others choose a new one, as long as more than half of all are up. Add or replace one at any time; the others go on meanwhile. A learner follows and has no vote yet.`}
+    />
+  );
+}

@@ -1,0 +1,56 @@
+/** Shows a saved profile as text and exports it. */
+
+import { type ReactNode, useState } from 'react';
+import { t } from '../../../src/base/language.ts';
+import { nameProgram } from '../../../src/base/program-name.ts';
+import { useWindowSize } from '../../../src/terminal/ink.ts';
+import { BLANK, bold, dim, line } from '../../lines.ts';
+import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
+import { SaveScreen } from '../../screens/save-screen.tsx';
+import { TextPage, toCommandLine, toPageText } from '../../screens/text-page.tsx';
+import type { ClusterPageProps } from '../../services.ts';
+import { useLoaded } from '../../use-loaded.ts';
+
+export interface ProfilePageProps extends ClusterPageProps {
+  /** Opens the user's editor. */
+  onEdit(): void;
+}
+
+export function ProfilePage({ name, services, onEdit, onBack }: ProfilePageProps): ReactNode {
+  const { value: saved, error } = useLoaded(() => services.loadProfile(name));
+  const [saving, setSaving] = useState(false);
+  const { columns } = useWindowSize();
+  if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
+  if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
+  if (saving)
+    return (
+      <SaveScreen
+        title={t`Export the profile ${name}`}
+        description={t`A copy of the profile, with its comments, for another machine or a repository. There is no secret in it. On another machine: etcd-wizard profile import FILE`}
+        label={t`File`}
+        initial={`./${name}.yaml`}
+        save={(file, replace) => services.saveText(file, saved.text, replace)}
+        permissions={t`Only you can read it (0600).`}
+        onDone={() => setSaving(false)}
+      />
+    );
+  return (
+    <TextPage
+      title={line(bold(name), dim(t`   profile`))}
+      body={[
+        toPageText(saved.text),
+        BLANK,
+        line(' ', t`The file is:`),
+        toCommandLine(`  ${saved.path}`, columns),
+        line(' ', t`To print it in the terminal:`),
+        toCommandLine(nameProgram(`  etcd-wizard profile show ${name}`), columns),
+      ]}
+      keys={[
+        { keys: ['c'], hint: t`edit`, help: t`open it in your editor ($EDITOR)`, run: onEdit },
+        { keys: ['s'], hint: t`save a copy`, help: t`copy it to a file; asks where`, run: () => setSaving(true) },
+        { keys: ['escape', 'q'], hint: t`back`, run: onBack },
+      ]}
+      about={t`Your answers for this cluster, as saved. You can edit the file: "etcd-wizard plan" then shows what that would change, and a replay does it. It never contains passwords or keys.`}
+    />
+  );
+}

@@ -1,0 +1,43 @@
+/** The settings of a saved cluster: the same page as before its first run. */
+import type { ReactNode } from 'react';
+import { t } from '../../../src/base/language.ts';
+import type { ProfileFile } from '../../../src/profile/schema.ts';
+import { changeSettings, FIXED, openSettings } from '../../../src/wizard/settings.ts';
+import type { PromptQueue } from '../../prompt-queue.ts';
+import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
+import { Wizard } from '../../screens/wizard/wizard.tsx';
+import type { AppServices, ClusterPageProps } from '../../services.ts';
+import { useLoaded } from '../../use-loaded.ts';
+
+export interface SettingsProps extends ClusterPageProps {
+  prompts: PromptQueue;
+  /** Shows the plan for the changed profile. */
+  onChange(apply: (file: ProfileFile) => ProfileFile): void;
+}
+
+export function Settings({ name, services, prompts, onChange, onBack }: SettingsProps): ReactNode {
+  const { value: saved, error } = useLoaded(() => services.loadProfile(name));
+  if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
+  if (saved === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
+  const draft = openSettings(saved.file);
+  const isolated: AppServices = {
+    ...services,
+    loadDraft: async () => draft,
+    // The draft of a new cluster stays as it is, and nothing is written before the plan is accepted.
+    saveDraft: async () => {},
+    saveProfile: async () => '',
+    loadWizardContext: async () => ({ ...(await services.loadWizardContext()), takenNames: [], fixed: FIXED }),
+    // The hosts are known; the plan looks at them.
+    probeHost: () => new Promise(() => {}),
+    checkDownload: async () => ({ problem: '' }),
+  };
+  return (
+    <Wizard
+      services={isolated}
+      prompts={prompts}
+      settingsOf={name}
+      onCancel={() => onBack()}
+      onSaved={(_profile, _prepare, { answers }) => onChange((file) => changeSettings(file, draft.answers, answers))}
+    />
+  );
+}

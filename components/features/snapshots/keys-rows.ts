@@ -1,0 +1,47 @@
+/** A folder of a snapshot's keys, as screen and plain menu list it. */
+import { formatCount } from '../../../src/base/format.ts';
+import { t } from '../../../src/base/language.ts';
+import { type FolderEntry, listFolder } from '../../../src/keys/folder.ts';
+import { formatKey } from '../../../src/keys/key-text.ts';
+import { formatBytes } from '../../../src/terminal/units.ts';
+import type { OpenedSnapshot } from '../../operations.ts';
+
+export interface KeysRow {
+  title: string;
+  detail: string;
+  /** Absent: all deleted keys of the folder. */
+  entry?: FolderEntry;
+}
+
+/** More rows would be slow to draw; `snapshot show` has all. */
+const MOST_ROWS = 1000;
+
+/** @returns `prefix`: where the entries begin to differ; `others`: how many entries were left out */
+export function listRows(
+  { table, changes }: OpenedSnapshot,
+  wanted: string,
+): { prefix: string; rows: KeysRow[]; others: number } {
+  const { prefix, entries } = listFolder(table, wanted, changes);
+  const deleted = entries.reduce((sum, each) => sum + each.deleted, 0);
+  const shown = entries.slice(0, MOST_ROWS).map((entry) => ({
+    title: formatKey(entry.name.slice(prefix.length)) || formatKey(entry.name),
+    detail: describeEntry(entry),
+    entry,
+  }));
+  return {
+    prefix,
+    rows: [
+      ...(deleted > 0 ? [{ title: t`all that was deleted here`, detail: formatCount(deleted, 'key') }] : []),
+      ...shown,
+    ],
+    others: entries.length - shown.length,
+  };
+}
+
+const describeEntry = ({ isFolder, keys, bytes, deleted, changed }: FolderEntry): string =>
+  [
+    ...(isFolder ? [formatCount(keys, 'key')] : []),
+    formatBytes(bytes),
+    ...(deleted > 0 ? [isFolder ? t`${deleted} deleted` : t`deleted`] : []),
+    ...(changed > 0 ? [isFolder ? t`${changed} changed` : t`changed`] : []),
+  ].join(', ');

@@ -1,0 +1,61 @@
+/** Asks to which release of etcd a cluster is upgraded. */
+
+import type { ReactNode } from 'react';
+import { t } from '../../../src/base/language.ts';
+import { bold, dim, line } from '../../lines.ts';
+import { MenuScreen } from '../../screens/menu-screen.tsx';
+import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
+import { ProposalScreen } from '../../screens/proposal-screen.tsx';
+import { useLoaded } from '../../use-loaded.ts';
+import type { OperationPageProps } from '../snapshots/restore-page.tsx';
+
+const ABOUT = t`The data is saved into a snapshot first. Then one member after another restarts with the other release, the leader last; the others go on meanwhile. Nothing is changed before you have seen the plan.`;
+
+export function UpgradePage({ name, services, message, last, onOperate, onBack }: OperationPageProps): ReactNode {
+  const { value: upgrades, error } = useLoaded(() => services.listUpgrades(name));
+  if (error !== undefined) return <ErrorScreen error={error} onBack={onBack} />;
+  if (upgrades === undefined) return <LoadingScreen name={name} what={t`reading the profile`} onBack={onBack} />;
+  const { present, releases, folder } = upgrades;
+  const title = line(bold(name), dim(t`   upgrade etcd`));
+  if (present === undefined)
+    return (
+      <MenuScreen
+        title={title}
+        entries={[
+          {
+            title: t`Latest package`,
+            detail: t`the latest one that its hosts can install`,
+            run: () => onOperate({ kind: 'upgrade' }),
+          },
+          ...releases.map(({ value }) => ({
+            title: `etcd ${value}`,
+            detail: t`etcd’s own release, downloaded by this computer`,
+            run: () => onOperate({ kind: 'upgrade', to: value }),
+          })),
+        ]}
+        message={message}
+        about={t`The package manager of each host knows which release its latest package has. ${ABOUT}`}
+        onBack={onBack}
+      />
+    );
+  return (
+    <ProposalScreen
+      title={title}
+      description={t`${name} has etcd ${present}. Its data is saved first; then one member after another is upgraded.`}
+      label={t`Version`}
+      placeholder={t`type a version, such as 3.5.33`}
+      proposals={releases}
+      initial={last?.kind === 'upgrade' ? last.to : undefined}
+      hint={
+        folder === undefined
+          ? t`You can also type another version.`
+          : t`For another version, put its archive into ${folder}, and type the version.`
+      }
+      message={message}
+      about={t`One minor version at a time. ${ABOUT}`}
+      check={(to) => services.checkOperation(name, { kind: 'upgrade', to })}
+      onDone={(to) => onOperate({ kind: 'upgrade', to })}
+      onBack={onBack}
+    />
+  );
+}

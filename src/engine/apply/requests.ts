@@ -1,0 +1,69 @@
+/** Creates pending keys and requests for an external CA, and imports signed client certificates. */
+
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { sha256 } from '../../base/sha256.ts';
+import { putBundle } from '../../hosts/bundle.ts';
+import { joinPendingKeyPath } from '../../plan/requests.ts';
+import type { ActionOf } from '../../plan/types.ts';
+import { getOwnCommand } from '../journal.ts';
+import type { ApplyContext } from '../options.ts';
+import { CONTROLLER, getTransport } from './context.ts';
+
+/**
+ * Keys are written first, only where they will be used. If the run is interrupted before the requests are saved, the next one replaces
+ * the keys.
+ */
+export async function makeRequests(
+  context: ApplyContext,
+  { host, leaves, folder }: ActionOf<'request'>,
+): Promise<void> {
+  const { mapWithKeyThreads } = await import('../../pki/keys.ts');
+  const { createCsr } = await import('../../pki/leaf.ts');
+  const made = await mapWithKeyThreads(leaves, createCsr);
+  context.touched.add(host);
+  if (folder === undefined) {
+    for (const { spec, keyPem } of made) await context.state.requests.saveClientKey(spec.commonName, keyPem);
+  } else {
+    const root = { owner: 'root', group: 'root' };
+    await putBundle(
+      getTransport(context, host),
+      {
+        folders: [{ path: folder, mode: 0o700, ...root }],
+        files: made.map(({ spec, keyPem }) => ({
+          path: joinPendingKeyPath(folder, spec),
+          content: Buffer.from(keyPem),
+          mode: 0o600,
+          ...root,
+        })),
+        versioned: [],
+      },
+      { privileged: true, signal: context.signal },
+    );
+  }
+  const { stamp, profileArg, operation } = context;
+  await context.state.requests.save(made, { stamp, profileArg, command: getOwnCommand(operation) });
+}
+
+/** Combines the pending key and the signed certificate, then removes the pending key. */
+export async function importClient(
+  context: ApplyContext,
+  { leaf: spec, certificatePem }: ActionOf<'import-client'>,
+): Promise<void> {
+  const { hasMatchingKey } = await import('../../pki/private-key.ts');
+  const { requests } = context.state;
+  const keyPem = await requests.clientKey(spec.commonName);
+  if (keyPem === undefined || !hasMatchingKey(certificatePem, keyPem)) {
+    throw new WizardError('state', t`The key of the client ${spec.commonName} is no longer on this machine.`, {
+      why: t`It was here when the plan was computed.`,
+      next: [t`Run the same command again. It creates a new key and a new request.`],
+    });
+  }
+  context.touched.add(CONTROLLER);
+  await context.state.saveIssued({
+    [spec.id]: { certificatePem, keySha256: sha256(keyPem), imported: true },
+  });
+  await context.state.clients.save({ spec, certificatePem, keyPem });
+  await requests.removeClientKey(spec.commonName);
+  await requests.archive([spec.id], context);
+}

@@ -1,0 +1,88 @@
+/** Waits for certificates of an external CA: in a terminal the run watches their folder, else it ends and the next one continues. */
+
+import { asWizardError, WizardError } from '../base/errors.ts';
+import { formatSome } from '../base/format.ts';
+import { t } from '../base/language.ts';
+import { pause } from '../base/parallel.ts';
+import { quote } from '../base/quote.ts';
+import { formatMissing } from '../plan/plan-requests.ts';
+import type { Waiting } from '../plan/types.ts';
+import { getOwnCommand } from './journal.ts';
+import type { ConvergeOptions } from './options.ts';
+import { readSignedCertificates } from './signed-certificates.ts';
+
+const POLL_INTERVAL_MS = 1000;
+
+type WaitOptions = Pick<
+  ConvergeOptions,
+  'profileName' | 'state' | 'emit' | 'signal' | 'now' | 'waitsForCertificates' | 'operation'
+>;
+
+/**
+ * Resolves when all requested certificates are here.
+ * @throws WizardError `waiting` without a terminal, `interrupted` on Ctrl-C: both name what is missing and how to continue
+ */
+export async function waitForCertificates(options: WaitOptions, requested: Waiting): Promise<void> {
+  const { state, emit, signal } = options;
+  const check = async () => {
+    // Before the files are read: one that arrives meanwhile is a change.
+    const signature = await state.requests.signature();
+    const { requests, refused } = await readSignedCertificates(state, options.now());
+    return {
+      signature,
+      refused,
+      missing: requested.missing.filter((id) => requests[id]?.certificatePem === undefined),
+    };
+  };
+  let { signature, missing, refused } = await check();
+  if (missing.length === 0) return;
+  if (options.waitsForCertificates !== true) throw createMissingError('waiting', options, { ...requested, missing });
+  const { folder } = state.requests;
+  const note = (text: string) => emit({ type: 'note', text });
+  note(t`The external CA has to sign: requests are in ${folder}, with instructions in README.txt.`);
+  note(
+    t`Put the signed certificates into that folder, under any name. This run watches it and continues by itself. Nothing is lost if you end it with Ctrl-C and start it again later.`,
+  );
+  const reported = new Set<string>();
+  while (missing.length > 0) {
+    for (const { file, text } of refused) {
+      const sentence = `${file}: ${text}`;
+      if (!reported.has(sentence)) note(sentence);
+      reported.add(sentence);
+    }
+    const here = requested.total - missing.length;
+    emit({
+      type: 'waiting',
+      host: 'controller',
+      reason: t`${here} of ${requested.total} certificates ${here === 1 ? t`is` : t`are`} here; waiting for ${formatSome(missing)}`,
+    });
+    try {
+      while ((await state.requests.signature()) === signature) await pause(POLL_INTERVAL_MS, signal);
+    } catch (thrown) {
+      const error = asWizardError(thrown);
+      throw error.code === 'interrupted'
+        ? createMissingError('interrupted', options, { ...requested, missing })
+        : error;
+    }
+    ({ signature, missing, refused } = await check());
+  }
+}
+
+function createMissingError(
+  code: 'waiting' | 'interrupted',
+  { profileName, state, operation }: Pick<WaitOptions, 'profileName' | 'state' | 'operation'>,
+  waiting: Waiting,
+): WizardError {
+  const { folder } = state.requests;
+  return new WizardError(code, `${formatMissing(waiting)}.`, {
+    why: t`The external CA has to sign: ${waiting.missing.join(', ')}.\nTheir keys are ready where they will be used; nothing else has been changed.`,
+    next: [
+      t`Have the requests signed, as described in:`,
+      `${folder}/README.txt`,
+      t`Put the signed certificates into that folder, under any name, or import them with:`,
+      `etcd-wizard certs import ${quote(profileName)} FILE...`,
+      t`Then:`,
+      getOwnCommand(operation) ?? `etcd-wizard replay ${quote(profileName)}`,
+    ],
+  });
+}

@@ -1,0 +1,260 @@
+/** Brings hosts to the state of a profile: connect, plan, confirm, lock, plan again, apply, verify. */
+
+import { asWizardError, WizardError } from '../base/errors.ts';
+import type { HostFacts } from '../base/facts.ts';
+import { t } from '../base/language.ts';
+import { quote } from '../base/quote.ts';
+import type { CaSource } from '../ca/types.ts';
+import { listMembers } from '../etcd/members.ts';
+import type { Transport } from '../hosts/transport.ts';
+import type { CertificateAuthority, TlsCredentials } from '../pki/types.ts';
+import { listAdoptedUrls, mayServePlain } from '../plan/adopted.ts';
+import { isSamePlan } from '../plan/compare-plans.ts';
+import type { RevokedCertificate } from '../plan/controller-state.ts';
+import type { PlanInput } from '../plan/input.ts';
+import type { PlanChange } from '../plan/interaction.ts';
+import type { Plan, Waiting } from '../plan/types.ts';
+import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
+import { addProgress, assertNoStop, createUnfinishedError } from './failures.ts';
+import { pickMembers } from './gather.ts';
+import { toUnreachableHosts } from './host-errors.ts';
+import { beginOperation, endOperations, listOwnRequests } from './journal.ts';
+import { withLocks } from './locks.ts';
+import type { ConvergeOptions } from './options.ts';
+import { createPlanner, type PlanNow } from './planner.ts';
+import { requireMemberAccess, verifyRun } from './prove.ts';
+import { readChangedHosts, recordHealthy } from './record-healthy.ts';
+import { canCompletePhase } from './rotation.ts';
+
+export interface ConvergeResult {
+  outcome: 'healthy' | 'removed' | 'nothing-to-do' | 'declined';
+  plan: Plan;
+  summary: string[];
+}
+
+/** Result with one set of connections. Signing by an external CA may take days, so the run reconnects afterwards. */
+type RoundResult = ConvergeResult | { outcome: 'waiting'; waiting: Waiting };
+
+/**
+ * @returns `declined` also after a dry run
+ * @throws WizardError `preflight` if a finding stops the plan; the error of a failed step, or `partly-applied` if hosts were
+ *   changed before it; `waiting` for certificates of an external CA; `interrupted`
+ */
+export async function converge(options: ConvergeOptions): Promise<ConvergeResult> {
+  for (;;) {
+    const result = await convergeOnce(options);
+    if (result.outcome !== 'waiting') return result;
+    const { waitForCertificates } = await import('./await-certificates.ts');
+    await waitForCertificates(options, result.waiting);
+  }
+}
+
+async function convergeOnce(given: ConvergeOptions): Promise<RoundResult> {
+  let options = given;
+  const transports = new Map<string, Transport>();
+  try {
+    const errors = new Map<string, WizardError>();
+    for (const [host, opened] of await options.connect()) {
+      if (opened instanceof WizardError) errors.set(host, opened);
+      else transports.set(host, opened);
+    }
+    options = (await options.operation.settle?.(options, transports)) ?? options;
+    const refused = toUnreachableHosts(pickMembers(options.profile, errors));
+    const stamp = new Date(options.now()).toISOString().replace(/[-:]|\.\d+/g, '');
+    const source = await options.authority(transports);
+    try {
+      let facts: readonly HostFacts[] = [];
+      const onPlanned = (input: PlanInput) => {
+        facts = input.facts;
+        options.onPlanned?.(input);
+      };
+      const planNow = await createPlanner({ ...options, onPlanned }, transports, refused, source, stamp);
+      const result = await convergeWith(options, transports, source, planNow, stamp);
+      if (result.outcome === 'nothing-to-do' && !result.plan.removal) await recordHealthy(options, facts);
+      return result;
+    } finally {
+      await source.close();
+    }
+  } catch (thrown) {
+    const error = asWizardError(thrown);
+    // Interrupted before any change. Later errors already report the progress.
+    throw error.code === 'interrupted' && error.next.length === 0 ? addProgress(error, new Set(), options) : error;
+  } finally {
+    await Promise.all([...transports.values()].map((transport) => transport.close().catch(() => undefined)));
+  }
+}
+
+async function convergeWith(
+  options: ConvergeOptions,
+  transports: Map<string, Transport>,
+  source: CaSource,
+  planNow: PlanNow,
+  stamp: string,
+): Promise<RoundResult> {
+  const { profile, emit, interaction, operation } = options;
+  const members = pickMembers(profile, transports);
+  const { acceptedWarnings } = options.state;
+  const plan = await acceptedWarnings.mark(await planNow());
+  emit({ type: 'plan', plan });
+  assertNoStop(plan, options);
+  if (options.newCaPassphrase !== undefined && !plan.unfinished && !plan.actions.some(({ kind }) => kind === 'mint-ca'))
+    emit({ type: 'note', text: t`${profile.name} has its CA already: --encrypt-ca changes nothing about its key.` });
+  if (options.dryRun) return { outcome: 'declined', plan, summary: [] };
+  if (plan.actions.length === 0 && plan.waiting) return { outcome: 'waiting', waiting: plan.waiting };
+  if (plan.actions.length === 0) {
+    await operation.beforeVerification?.(options, plan);
+    const summary = plan.removal ? [] : await verifyRun(options, members, true);
+    // The run that applied the plan may have been killed before it recorded the result.
+    await recordDecisions(options, plan);
+    return { outcome: 'nothing-to-do', plan, summary: [...summary, ...(await conclude(options, plan, stamp))] };
+  }
+  if (!(await interaction.acceptPlan(plan, false)))
+    return { outcome: 'declined', plan, summary: [t`Nothing was changed.`] };
+  if (interaction.readsPlans) await acceptedWarnings.add(plan.findings);
+
+  const touched = new Set<string>();
+  try {
+    return await withLocks({ ...options, transports }, async (held, guarded, locks) => {
+      const locked = { ...options, signal: held };
+      // Another run may have changed the hosts before the lock was taken.
+      let again = await acceptedWarnings.mark(await planNow(locks));
+      const confirmAgain = async (changed: PlanChange = true) => {
+        emit({ type: 'plan', plan: again });
+        assertNoStop(again, options);
+        return await interaction.acceptPlan(again, changed);
+      };
+      if (!isSamePlan(plan, again) && !(await confirmAgain()))
+        return { outcome: 'declined' as const, plan: again, summary: [t`Nothing was changed.`] };
+      // Under the lock: of two runs that begin at once only one may decide the cluster's token.
+      const begin = async () => {
+        await operation.begin?.(locked, members);
+        await recordDecisions(options, again);
+        await options.state.forgetProof();
+      };
+      await begin();
+      const { applyPlan } = await import('./apply/run.ts');
+      const peerCredentials = new Map<string, TlsCredentials>();
+      let authority: Promise<CertificateAuthority> | undefined;
+      const known = await options.state.read();
+      const plain = mayServePlain(known);
+      const formerUrls = operation.formerUrls ?? listAdoptedUrls(known);
+      const apply = () =>
+        applyPlan({
+          ...locked,
+          profileArg: quote(options.profileName),
+          plan: again,
+          transports: guarded,
+          source,
+          authority: () => {
+            authority ??= source.open();
+            return authority;
+          },
+          credentials: async () => (await requireMemberAccess(profile, options.state)).credentials,
+          stamp,
+          peerCredentials,
+          plain,
+          touched,
+        });
+      if (again.unfinished) {
+        await apply();
+        again = await acceptedWarnings.mark(await planNow());
+        if (again.unfinished) throw createUnfinishedError(again);
+        // Setting a clock may have been the only action. A plan that a finding stops has none either.
+        const isStopped = again.findings.some(({ severity }) => severity === 'stop');
+        if ((isStopped || again.actions.length > 0) && !(await confirmAgain('continued')))
+          return {
+            outcome: 'declined' as const,
+            plan: again,
+            summary: [t`The first plan was applied; nothing else was changed.`],
+          };
+        await begin();
+      }
+      await apply();
+      if (again.removal)
+        return { outcome: 'removed' as const, plan: again, summary: await conclude(options, again, stamp) };
+      const { waiting } = again;
+      // Requests alone change nothing that could be verified.
+      if (waiting && again.actions.every(({ kind }) => ['request', 'adopt-ca', 'rotate-ca'].includes(kind)))
+        return { outcome: 'waiting' as const, waiting };
+      if (!waiting) await operation.beforeVerification?.(locked, again);
+      const [summary, changed] = await Promise.all([
+        verifyRun(locked, members, false, peerCredentials),
+        readChangedHosts(locked, members),
+      ]);
+      await recordHealthy(options, changed);
+      if (waiting) {
+        emit({ type: 'note', text: summary.join('\n') });
+        return { outcome: 'waiting' as const, waiting };
+      }
+      const concluded = await conclude(options, again, stamp);
+      await options.state.journal({ at: new Date(options.now()).toISOString(), action: 'proof', state: 'done' });
+      return {
+        outcome: 'healthy' as const,
+        plan: again,
+        summary: [...summary, ...(await adviseClients(options, members, formerUrls)), ...concluded],
+      };
+    });
+  } catch (thrown) {
+    throw addProgress(asWizardError(thrown), touched, options);
+  }
+}
+
+/** After a change of members, or from http to https, their clients may have old endpoints. */
+async function adviseClients(
+  { profile, state }: ConvergeOptions,
+  members: ReadonlyMap<string, Transport>,
+  formerUrls: readonly string[],
+): Promise<string[]> {
+  if (formerUrls.length === 0) return [];
+  const { listClientAdvice } = await import('./client-settings.ts');
+  const { credentials } = await requireMemberAccess(profile, state);
+  return listClientAdvice(members, formerUrls, listMembers(profile), credentials.caPem === '');
+}
+
+/**
+ * Records decisions before the first host is changed, so that the run after an interrupted one uses the same. Those of new data count
+ * once it is there: until the members stop it can be given up.
+ */
+async function recordDecisions(options: ConvergeOptions, plan: Plan): Promise<void> {
+  const { resolved, waiting, unfinished, removal } = plan;
+  if (removal) return;
+  const { state, record, operation } = options;
+  await state.cas.writeTrusted();
+  await state.notifySecret.update(options.profile, options.notifySecret);
+  if (operation.allowed.newToken !== undefined) return;
+  // The rest of an unfinished plan may be declined.
+  const isDecided = (each: RevokedCertificate) => !(unfinished && state.revocation?.certificates.includes(each));
+  await state.saveResolved({ ...resolved, revoked: resolved.revoked?.filter(isDecided) });
+  // After the revocations, which a continued run takes as recorded; before the profile, which forgets a host that leaves.
+  if (!waiting && plan.actions.length > 0 && !(unfinished && state.revocation)) await beginOperation(options);
+  await record({ token: resolved.token, archives: resolved.archives, ...(waiting && { waits: true }) });
+}
+
+/** Records the end of the operation, and of the cluster its CA and that it has data. Requests left open by a killed run are closed. */
+async function conclude(options: ConvergeOptions, plan: Plan, stamp: string): Promise<string[]> {
+  const { profile, profileName, state, record, now, operation } = options;
+  const summary = (await operation.conclude?.(options, plan)) ?? [];
+  if (plan.removal) return summary;
+  const { inspectCertificate } = await import('../pki/certificate.ts');
+  // A change of members leaves the others as they are, and the first phase of a change of CAs all.
+  const isFirstPhase = (await state.cas.rotation())?.phase === 'trust';
+  await state.markBootstrapped(now(), {
+    keepsAdopted: operation.allowed.postpones || isFirstPhase,
+    caPlace: hasOwnAuthority(profile) ? undefined : formatCaPlace(profile),
+    isWhole: operation.allowed.off === undefined,
+  });
+  const { requests = {}, ca } = await state.read();
+  await state.requests.archive(listOwnRequests(operation, requests), { stamp, profileArg: quote(profileName) });
+  const pem = ca.client?.certificatePem;
+  await record({
+    token: plan.resolved.token,
+    archives: plan.resolved.archives,
+    caFingerprint: pem && inspectCertificate(pem).fingerprint,
+    verified: true,
+  });
+  await state.saveRestore(undefined);
+  await endOperations(options);
+  // Last, since a profile that names the old CA is accepted only until then.
+  if (canCompletePhase(operation)) await state.concludePhase();
+  return summary;
+}

@@ -1,0 +1,112 @@
+/** Errors of a run: what blocks it, what has been changed, and how to continue. */
+
+import { WizardError } from '../base/errors.ts';
+import { groupBy } from '../base/group.ts';
+import { t } from '../base/language.ts';
+import { quote } from '../base/quote.ts';
+import type { PreflightFinding } from '../plan/finding.ts';
+import type { Plan } from '../plan/types.ts';
+import { CONTROLLER } from './apply/context.ts';
+import { getResumeCommand } from './journal.ts';
+import type { ConvergeOptions } from './options.ts';
+
+/** The choices that the command to continue has to repeat. */
+type RunChoices = Pick<ConvergeOptions, 'profileName' | 'takeOver' | 'newCaPassphrase' | 'operation'>;
+
+/** @throws WizardError `preflight` if a finding stops the plan */
+export function assertNoStop(plan: Plan, options: StoppedRun): void {
+  const stops = plan.findings.filter(({ severity }) => severity === 'stop');
+  const [first] = stops;
+  if (first === undefined) return;
+  throw new WizardError(
+    'preflight',
+    stops.length === 1 ? first.what : t`${stops.length} problems block ${plan.cluster}.`,
+    {
+      step: 'preflight',
+      host: stops.length === 1 && first.hosts.length === 1 ? first.hosts[0] : undefined,
+      why: stops.map((stop) => (stops.length === 1 ? stop.why : `${stop.what} ${stop.why}`)).join('\n'),
+      next: listNext(formatRemedies(stops), options),
+    },
+  );
+}
+
+type StoppedRun = Pick<ConvergeOptions, 'profileName' | 'operation' | 'isUnsaved'>;
+
+/** A replay is looked at first. What else was asked for is no part of a plan. */
+function listNext(remedies: string[], { operation: { command }, profileName, isUnsaved }: StoppedRun): string[] {
+  if (command === undefined)
+    return [
+      ...remedies,
+      isUnsaved ? t`Fix that, then run the same command again.` : `etcd-wizard plan ${quote(profileName)}`,
+    ];
+  return remedies.some((line) => line.startsWith(command)) ? remedies : [...remedies, t`Then run this again:`, command];
+}
+
+/** Groups the hosts of several findings by remedy. */
+function formatRemedies(stops: readonly PreflightFinding[]): string[] {
+  const byRemedy = groupBy(stops, ({ remedy }) => remedy.join('\n'));
+  return [...byRemedy].flatMap(([remedy, findings]) => {
+    const hosts = [...new Set(findings.flatMap((each) => each.hosts))];
+    return [...(byRemedy.size > 1 && hosts.length > 0 ? [`${hosts.join(', ')}:`] : []), ...remedy.split('\n')];
+  });
+}
+
+/** The first actions are done, but the facts that they should provide are still missing. */
+export function createUnfinishedError({ actions }: Plan): WizardError {
+  const [first] = actions;
+  const host = first?.host;
+  if (first?.kind === 'mend' && !first.id.startsWith('clock:'))
+    return new WizardError('remote', `${host}: ${t`this could not be done: ${first.title}`}.`, {
+      host,
+      step: 'mend',
+      next: first.commands,
+    });
+  if (first?.kind === 'mend')
+    return new WizardError('remote', t`${host}: the clock is still wrong.`, {
+      host,
+      step: 'clock',
+      why: t`Its time service was asked to set it, and may not have reached a time server yet.`,
+      next: [
+        t`Check the time service on the host, or set the clock manually:`,
+        'chronyc sources; timedatectl timesync-status',
+      ],
+    });
+  const { manager = 'apt', packages: [name = ''] = [] } = first?.kind === 'install-package' ? first : {};
+  return new WizardError('install', t`${host}: etcd’s package was installed, but no etcd is there.`, {
+    host,
+    step: 'install',
+    next: [t`Check the package on the host:`, `${SHOW_PACKAGE[manager]} ${name}; command -v etcd`],
+  });
+}
+
+const SHOW_PACKAGE = { apt: 'apt-cache policy', apk: 'apk policy', dnf: 'dnf info' };
+
+/** Adds to an error what has been changed, and the command to continue. */
+export function addProgress(error: WizardError, touched: ReadonlySet<string>, options: RunChoices): WizardError {
+  const { command, beginsAnew } = options.operation;
+  // Without the flag the next run would create a CA with an unencrypted key.
+  const encrypts = command === undefined && options.newCaPassphrase !== undefined && !touched.has(CONTROLLER);
+  const resume = `${getResumeCommand(options)}${encrypts ? ' --encrypt-ca' : ''}`;
+  const isDone = beginsAnew && error.step === 'proof';
+  const continues = beginsAnew
+    ? t`To begin again with the first member:`
+    : t`Completed steps are kept. To continue from there:`;
+  const next = isDone
+    ? [...error.next]
+    : [...error.next.filter((line) => line !== resume), ...(touched.size > 0 ? [continues] : []), resume];
+  const hosts = [...touched].filter((host) => host !== CONTROLLER).sort();
+  const where = [
+    hosts.length > 0 ? t`Changed so far: ${hosts.join(', ')}.` : t`This run has changed no host.`,
+    ...(touched.has(CONTROLLER) ? [t`What was made on this machine (CA, client certificates) is kept and used.`] : []),
+  ].join(' ');
+  const code = error.code === 'interrupted' || hosts.length === 0 ? error.code : 'partly-applied';
+  return new WizardError(code, error.message, {
+    host: error.host,
+    step: error.step,
+    why: [error.why, where].filter(Boolean).join(' '),
+    next,
+    evidence: [...error.evidence],
+    partial: touched.size > 0,
+    cause: error,
+  });
+}

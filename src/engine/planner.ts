@@ -1,0 +1,221 @@
+/** Gathers facts and computes the plan. Examines archives and the CA only if the plan needs them. */
+
+import { randomBytes } from 'node:crypto';
+import type { HostFacts } from '../base/facts.ts';
+import { pause } from '../base/parallel.ts';
+import { sha256 } from '../base/sha256.ts';
+import type { CaSource } from '../ca/types.ts';
+import { listMembers } from '../etcd/members.ts';
+import type { HeldLock } from '../hosts/lock.ts';
+import type { Transport } from '../hosts/transport.ts';
+import { listNeededArchives } from '../plan/archive-actions.ts';
+import type { ControllerState, Resolved, UnfinishedOperation } from '../plan/controller-state.ts';
+import { hashCopySecrets } from '../plan/host-copies.ts';
+import { SECRET_FILE } from '../plan/host-notify.ts';
+import type { PlanInput } from '../plan/input.ts';
+import { listLeavesToSign, needsAuthority, planCluster } from '../plan/plan.ts';
+import type { Plan } from '../plan/types.ts';
+import type { Profile } from '../profile/schema.ts';
+import { readMemberAccess } from '../state/cluster.ts';
+import { type Gathered, gather, inspectFormerHost, pickMembers } from './gather.ts';
+import { isFinishedBy } from './journal.ts';
+import type { ConvergeOptions } from './options.ts';
+
+/**
+ * Reads the hosts and plans. With the locks that the run has taken since, the last plan is returned if it is recent and no other run has
+ * released a lock of these hosts after it.
+ */
+export type PlanNow = (locks?: readonly Pick<HeldLock, 'host' | 'lastRelease'>[]) => Promise<Plan>;
+
+/** After longer than this people may have changed something themselves. */
+const RECENT_MS = 10_000;
+
+/** @returns the planning function; a run plans more than once, with the same stamp and the same new token */
+export async function createPlanner(
+  options: ConvergeOptions,
+  connected: ReadonlyMap<string, Transport>,
+  refused: Gathered['unreachable'],
+  source: CaSource,
+  stamp: string,
+): Promise<PlanNow> {
+  const { profile, state, emit, signal, embedded, takeOver, operation } = options;
+  const { allowed } = operation;
+  const planWith = (input: PlanInput) => planCluster(input, operation.plan);
+  const freshToken = `${profile.name}-${randomBytes(4).toString('hex')}`;
+  const transports = pickMembers(profile, connected);
+  const { inspectCertificates } = await import('../pki/certificate.ts');
+  let facts: readonly HostFacts[] = [];
+  const plan = async () => {
+    const known = await readRecords(options);
+    const access = await readMemberAccess(profile, state);
+    const unreachable = [...refused];
+    const read = async () => {
+      // A host that failed in one reading is not waited for in the next one.
+      const reachable = new Map([...transports].filter(([name]) => unreachable.every(({ host }) => host !== name)));
+      const gathered = await gather({
+        profile,
+        transports: reachable,
+        ...access,
+        allowed,
+        known,
+        embedded,
+        emit,
+        signal,
+      });
+      unreachable.push(...gathered.unreachable);
+      // The hosts' secret comes first: another computer may have changed it.
+      const isOnHosts = gathered.facts.some(({ files }) => files[SECRET_FILE] !== undefined);
+      const notifySecret = options.notifySecret ?? (isOnHosts ? undefined : await state.notifySecret.read(profile));
+      const input: PlanInput = {
+        profile,
+        profileName: options.profileName,
+        ...gathered,
+        retired: await inspectFormerHost(options, connected),
+        unreachable: [...unreachable],
+        state: known,
+        now: options.now(),
+        freshToken,
+        takeOver,
+        allowed,
+        embedded,
+        ...(profile.ca.vault?.renewOnHosts && {
+          hostRenewals: await renderHostRenewals(profile, gathered.facts, known.resolved?.keyAlgorithms),
+        }),
+        ...(profile.snapshots && {
+          hostSnapshots: (await import('./host-snapshots.ts')).renderHostSnapshots(
+            profile,
+            profile.snapshots,
+            gathered.facts,
+            options.copySecrets,
+          ),
+        }),
+        ...(profile.notify && {
+          hostNotices: await (await import('./host-notify.ts')).renderHostNotices(
+            profile,
+            profile.notify,
+            gathered.facts,
+          ),
+        }),
+        ...(notifySecret !== undefined && { notifySecret: sha256(notifySecret) }),
+        ...(options.copySecrets && { copySecrets: hashCopySecrets(options.copySecrets) }),
+        inspect: inspectCertificates,
+        stamp,
+      };
+      return { input, plan: planWith(input) };
+    };
+    const { input: observed, plan: first } = await readUntilSettled(read, signal);
+    facts = observed.facts;
+    const needed = listNeededArchives(first);
+    const archives = needed.size > 0 ? await options.archives?.examine(needed, known.resolved?.archives) : undefined;
+    const usesAuth = first.findings.some(({ id }) => id === 'upgrade') ? await askForAuth(options) : undefined;
+    const input: PlanInput = {
+      ...observed,
+      ...(archives && { archives }),
+      ...(usesAuth !== undefined && { usesAuth }),
+    };
+    const whole = archives === undefined && usesAuth === undefined ? first : planWith(input);
+    options.onPlanned?.(input);
+    if (!needsAuthority(input, whole)) return whole;
+    const authority = await source.inspect(listLeavesToSign(whole));
+    if (authority.signs === 'now') return planWith({ ...input, authority });
+    const { listCertificateFindings, readSignedCertificates } = await import('./signed-certificates.ts');
+    const answered = await readSignedCertificates(state, options.now(), authority);
+    return planWith({
+      ...input,
+      state: { ...known, requests: answered.requests },
+      authority: { ...authority, findings: [...authority.findings, ...listCertificateFindings(answered)] },
+    });
+  };
+  let last: { at: number; plan: Plan } | undefined;
+  return async (locks) => {
+    const isUnchanged = locks?.every(
+      ({ host, lastRelease }) =>
+        lastRelease !== undefined && facts.some((each) => each.host === host && each.lastRelease === lastRelease),
+    );
+    const at = performance.now();
+    if (last === undefined || !isUnchanged || at - last.at > RECENT_MS) last = { at, plan: await plan() };
+    return last.plan;
+  };
+}
+
+/** A run does not warn about the unfinished operations that it continues. A dry run names them all. */
+async function readRecords({ state, operation, dryRun }: ConvergeOptions): Promise<ControllerState> {
+  const known = await state.read();
+  if (dryRun) return known;
+  // A replay finishes an address change only once the members have their new addresses.
+  const isOpen = (each: UnfinishedOperation) => each.kind === 'addresses' || !isFinishedBy(operation, each);
+  const isRestored = known.restore?.token === known.resolved?.token && !known.restore?.exchanges;
+  return { ...known, operations: known.operations?.filter(isOpen), ...(isRestored && { restore: undefined }) };
+}
+
+/** @returns undefined if no member answers */
+async function askForAuth({ profile, state }: ConvergeOptions): Promise<boolean | undefined> {
+  const access = await readMemberAccess(profile, state);
+  if (access === undefined) return undefined;
+  const { askWithQuorum } = await import('../health/wait.ts');
+  return askWithQuorum({ members: listMembers(profile), ...access }, (client) => client.usesAuth()).catch(
+    () => undefined,
+  );
+}
+
+async function renderHostRenewals(
+  profile: Profile,
+  facts: readonly HostFacts[],
+  keyAlgorithms: Resolved['keyAlgorithms'],
+): Promise<PlanInput['hostRenewals']> {
+  const { vault } = profile.ca;
+  if (vault === undefined) return undefined;
+  const [{ renderHostRenewal }, { readTrustedCas }] = await Promise.all([
+    import('../ca/vault/host-renewal.ts'),
+    import('../ca/vault/trusted-cas.ts'),
+  ]);
+  const caPem = vault.caFile && `${(await readTrustedCas(vault.caFile, Date.now())).join('\n')}\n`;
+  return Object.fromEntries(
+    facts.map(({ host, init, package: { manager } }) => [
+      host,
+      renderHostRenewal({ profile, vault, host, init, keyAlgorithms, caPem, isAlpine: manager === 'apk' }),
+    ]),
+  );
+}
+
+/** One inspection of all hosts, and the plan that follows from it. */
+export interface Reading {
+  input: PlanInput;
+  plan: Plan;
+}
+
+/** A member creates its data within a second of its start. Steps of a killed run may go on for about as long. */
+const PAUSE_MS = 700;
+
+/** A member without a quorum stays in the state `activating`, so that the wait needs a limit. */
+const READINGS = 4;
+
+/**
+ * The facts of one host are read one after another, and the cluster is asked at another moment. While a member starts or stops they can
+ * contradict each other: the cluster lists a member whose data was not there yet, or a port is taken by a process that had not begun.
+ * A conclusion therefore counts only if the next reading confirms it.
+ * @throws WizardError `interrupted`, and errors of `read`
+ */
+export async function readUntilSettled(read: () => Promise<Reading>, signal: AbortSignal): Promise<Reading> {
+  let reading = await read();
+  for (let count = 1; count < READINGS; count += 1) {
+    const before = formatConclusions(reading);
+    if (before === '') break;
+    await pause(PAUSE_MS, signal);
+    reading = await read();
+    if (formatConclusions(reading) === before && !reading.input.facts.some(isInMotion)) break;
+  }
+  return reading;
+}
+
+/** Findings that stop the run, and actions that only --take-over permits. A failed connection is no passing state of etcd. */
+function formatConclusions({ input: { takeOver }, plan: { findings, actions } }: Reading): string {
+  const stops = findings.filter(({ id, severity }) => severity === 'stop' && id !== 'unreachable');
+  const takeovers = actions.filter(
+    ({ kind, host }) => (kind === 'stop-foreign' || kind === 'move-aside') && takeOver.includes(host),
+  );
+  return [...stops.map(({ id, hosts }) => `${id} ${hosts.join()}`), ...takeovers.map(({ id }) => id)].join('\n');
+}
+
+const isInMotion = ({ services }: HostFacts): boolean =>
+  Object.values(services).some(({ active }) => active === 'activating' || active === 'deactivating');

@@ -1,0 +1,224 @@
+/** Reads a running cluster that was built without etcd-wizard. Nothing on its hosts changes. */
+
+import { isIP } from 'node:net';
+import { asWizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import type { CopySecrets } from '../../etcd/host-timers.ts';
+import { type EtcdMember, normalizeUrl } from '../../etcd/members.ts';
+import { readClusterName } from '../../etcd/render.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import type { IssuedLeaf, LeafSpec } from '../../pki/types.ts';
+import type { AdoptedMember } from '../../plan/controller-state.ts';
+import { type BuiltProfile, buildProfile } from './build-profile.ts';
+import { type Connected, connectAll, connectOther, getHost, type LoginOptions, listMembers } from './connect.ts';
+import { AdoptionError } from './error.ts';
+import { type CaOptions, type FoundCa, findCa } from './find-ca.ts';
+import { findClient } from './find-client.ts';
+import type { FailedMember, FoundMember, RunningMember } from './running-member.ts';
+
+export type AdoptOptions = CaOptions & LoginOptions;
+
+export interface AdoptedCluster extends BuiltProfile {
+  members: FoundMember[];
+  /** Members that do not serve, and whose hosts could not be read. They can be replaced afterwards. */
+  failed: FailedMember[];
+  adopted: Record<string, AdoptedMember>;
+  /** Of a cluster with TLS. */
+  ca?: FoundCa;
+  /** etcd-wizard built it, and this machine only lost what it knew. */
+  isRecovered: boolean;
+  /** For this machine. */
+  client?: IssuedLeaf;
+  /** Open the copies of snapshots elsewhere. */
+  copySecrets?: CopySecrets | undefined;
+}
+
+/** The first client of every profile, for this machine. */
+const CLIENT: LeafSpec = {
+  id: 'client/root',
+  role: 'client',
+  anchor: 'client',
+  commonName: 'root',
+  dnsNames: [],
+  ipAddresses: [],
+  keyAlgorithm: 'ecdsa-p256',
+  validityDays: 1825,
+};
+
+/** @throws AdoptionError with the reasons why the cluster cannot be adopted; WizardError for a host that cannot be read */
+export async function readCluster(options: AdoptOptions): Promise<AdoptedCluster> {
+  const opened: Transport[] = [];
+  try {
+    return await describeCluster(await findMembers(options, opened), options);
+  } finally {
+    await Promise.all(opened.map((transport) => transport.close().catch(() => undefined)));
+  }
+}
+
+/** Connects to the members that the user named, and to all others in the cluster's own list. */
+async function findMembers(options: AdoptOptions, opened: Transport[]) {
+  const named = await connectAll(options, options.hosts, opened);
+  // Without TLS members list each other to anyone. The CA's key may be on a host that is still to be found.
+  const isPlain = named[0]?.running.clientUrls.some((url) => url.startsWith('http:'));
+  const { known, ca, unread } = isPlain ? { known: named } : await findSigningCa(named, options, opened);
+  const { client, credentials = { caPem: '' } } = (await getClient(ca, known, options, unread)) ?? {};
+  const list = await listMembers(known, credentials);
+  const missing = list.filter((each) => findRunning(known, each) === undefined);
+  const others = await Promise.all(missing.map((each) => connectOther(options, known, each, credentials, opened)));
+  const failed = others.filter((each) => 'listed' in each);
+  return {
+    /** Also hosts that belong to no member of the list. */
+    connected: [...known, ...others.filter((each) => 'transport' in each)],
+    serving: list.filter((each) => failed.every(({ listed }) => listed !== each)),
+    failed,
+    client,
+  };
+}
+
+/** The list needs a client certificate first, and the CA's key may be on another member: on the first one, as kubeadm's guide has it. */
+async function findSigningCa(named: Connected[], options: AdoptOptions, opened: Transport[]) {
+  const ca = await findCaOn(named, options);
+  if (ca?.authority) return { known: named, ca };
+  const known = [...named];
+  const unread: string[] = [];
+  for (const host of listInitialHosts(named)) {
+    try {
+      known.push(...(await connectAll(options, [{ ...named[0]?.login, host }], opened)));
+    } catch (thrown) {
+      // No reason to stop: it may have left the cluster since.
+      unread.push(t`The key may be on ${host}, which could not be read: ${asWizardError(thrown).message}`);
+    }
+  }
+  return { known, ca: await findCaOn(known, options), unread };
+}
+
+async function describeCluster(
+  { connected, serving, failed, client: early }: Awaited<ReturnType<typeof findMembers>>,
+  options: AdoptOptions,
+): Promise<AdoptedCluster> {
+  // etcd lists its members by their ids.
+  const sorted = serving.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const members = await Promise.all(sorted.map((member) => matchMember(options, member, connected)));
+  const isMember = ({ running }: Connected) => members.some((each) => each.running === running);
+  const strangers = connected.filter((each) => options.hosts.includes(each.login) && !isMember(each));
+  if (strangers.length > 0)
+    throw new AdoptionError([
+      t`The etcd on ${formatList(strangers.map(({ login }) => login.host))} belongs to another cluster than the one on ${options.hosts[0]?.host}.`,
+    ]);
+  const own = connected.filter(isMember);
+  const ca = await findCaOn(own, options);
+  const client = early ?? (await getClient(ca, own, options))?.client;
+  const built = buildProfile(members, failed, ca);
+  const name = await readFormerName(getTransports(connected), options);
+  return {
+    ...built,
+    file: { ...built.file, ...(name !== undefined && { name }) },
+    members,
+    failed,
+    isRecovered: name !== undefined,
+    copySecrets: members.flatMap(({ running }) => running.copySecrets ?? [])[0],
+    adopted: Object.fromEntries([
+      ...members.map(({ running, listed }) => [listed.name, toAdopted(running, listed)]),
+      ...failed.map(({ listed }) => [listed.name, { settings: { [PEER_URLS]: listed.peerUrls.join(',') } }]),
+    ]),
+    ...(ca && client && { ca, client }),
+  };
+}
+
+const CONFIGURATIONS = ['/etc/etcd/etcd.conf', '/etc/etcd/conf.yml', '/etc/kubernetes/manifests/etcd.yaml'];
+
+/** The cluster's name, if etcd-wizard built it and this machine only lost what it knew. */
+async function readFormerName(
+  transports: ReadonlyMap<string, Transport>,
+  { signal }: Pick<AdoptOptions, 'signal'>,
+): Promise<string | undefined> {
+  const [transport] = transports.values();
+  const options = { args: CONFIGURATIONS, privileged: true, signal, label: t`name` };
+  const found = await transport?.exec('head -qn 1 -- "$@" 2>/dev/null || true', options);
+  return found?.stdout
+    .toString()
+    .split('\n')
+    .flatMap((line) => readClusterName(line) ?? [])[0];
+}
+
+const getRunning = ({ running }: Connected): RunningMember => running;
+const findCaOn = (hosts: readonly Connected[], options: AdoptOptions): Promise<FoundCa | undefined> =>
+  findCa(hosts.map(getRunning), getTransports(hosts), options);
+const getTransports = (of: readonly Connected[]): Map<string, Transport> =>
+  new Map(of.map(({ running, transport }) => [running.name, transport]));
+
+/** Hosts of the members at the cluster's first start, without those that are connected. */
+const listInitialHosts = (given: readonly Connected[]): string[] => {
+  const known = given.flatMap(({ running }) => running.peerUrls.map(getHost));
+  const initial = given[0]?.running.settings['initial-cluster']?.split(',') ?? [];
+  return initial
+    .map((entry) => getHost(entry.slice(entry.indexOf('=') + 1)))
+    .filter((host) => host && !known.includes(host));
+};
+
+/** By its peer URL, else by its name: several members may have etcd's default name, and flags an outdated URL. */
+function findRunning(connected: readonly Connected[], { name, peerUrls }: EtcdMember): Connected | undefined {
+  const urls = peerUrls.map(normalizeUrl);
+  const isAt = ({ running }: Connected) => running.peerUrls.some((url) => urls.includes(normalizeUrl(url)));
+  return connected.find(isAt) ?? connected.find(({ running }) => running.name === name);
+}
+
+/**
+ * A client certificate for this machine: issued by the CA, with a key as the profile will have it, else one that lies on a member.
+ * @param unread sentences about hosts that could not be searched
+ * @throws AdoptionError without either
+ */
+async function getClient(
+  ca: FoundCa | undefined,
+  given: readonly Connected[],
+  options: AdoptOptions,
+  unread: readonly string[] = [],
+) {
+  if (ca === undefined) return undefined;
+  const isPod = given.some(({ running }) => running.image !== undefined);
+  const spec = { ...CLIENT, ...(isPod && { keyAlgorithm: ca.keyAlgorithm }) };
+  const { client: trusted } = ca.trusted;
+  const found = ca.authority
+    ? (await ca.authority.issue([spec]))[0]
+    : await findClient(given.map(getRunning), getTransports(given), trusted, options);
+  if (found === undefined)
+    throw new AdoptionError([
+      t`The key of the CA "${ca.keyless[0]}" is on none of the members, and no certificate for clients either: without one the members do not answer. Name the key’s file on this machine with --ca-key FILE.`,
+      ...unread,
+    ]);
+  const client: IssuedLeaf = { spec, ...found };
+  return { client, credentials: { caPem: trusted, certPem: client.certificatePem, keyPem: client.keyPem } };
+}
+
+/** @throws AdoptionError for a member that is not there, or whose address is not the host's */
+async function matchMember(
+  { resolve }: AdoptOptions,
+  listed: EtcdMember,
+  connected: readonly Connected[],
+): Promise<FoundMember> {
+  const found = findRunning(connected, listed);
+  const host = getHost(listed.peerUrls[0]);
+  if (found === undefined || listed.name === '')
+    throw new AdoptionError([
+      t`The cluster lists ${listed.name || t`a member without a name`} at ${formatList(listed.peerUrls)}, but it does not run there.`,
+    ]);
+  const { running, login } = found;
+  const own = running.facts.addresses.map(({ address }) => address);
+  const listening = getHost(running.settings['listen-peer-urls']?.split(',')[0]);
+  const address = [...(isIP(host) === 0 ? await resolve(host) : [host]), listening].find((each) => own.includes(each));
+  if (address === undefined)
+    throw new AdoptionError([
+      t`The others reach ${listed.name} at ${host}, which is no address of its host: there is a translation of addresses in between. A profile cannot have that.`,
+    ]);
+  const { host: at, ...rest } = login;
+  return { running, listed, address, ssh: { ...rest, ...(at !== address && { host: at }) } };
+}
+
+const PEER_URLS = 'initial-advertise-peer-urls';
+
+/** The list counts for peer URLs: flags have no effect on them once a member has data. */
+const toAdopted = ({ service, settings, isControlPlane }: RunningMember, { peerUrls }: EtcdMember): AdoptedMember => {
+  const { 'initial-cluster': _cluster, 'initial-cluster-token': _token, ...kept } = settings;
+  return { service, ...(isControlPlane && { isControlPlane }), settings: { ...kept, [PEER_URLS]: peerUrls.join(',') } };
+};

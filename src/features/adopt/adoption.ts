@@ -1,0 +1,201 @@
+/** Reads a running cluster and saves it as a profile, for the command and the app. */
+
+import { join } from 'node:path';
+import type { RunningCluster } from '../../../components/services.ts';
+import { cleanLine } from '../../base/clean.ts';
+import { WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { resolveAddresses } from '../../commands/app/importable.ts';
+import { buildMemberSettings } from '../../etcd/config.ts';
+import { getLayout } from '../../etcd/layout.ts';
+import { canServeBoth } from '../../etcd/versions.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { parseHop } from '../../hosts/ssh-target.ts';
+import { listNoticeableChanges } from '../../plan/adopted.ts';
+import type { Interaction } from '../../plan/interaction.ts';
+import { NAME_RULE, PROFILE_NAME } from '../../profile/names.ts';
+import { parseProfile } from '../../profile/parse.ts';
+import type { Profile, ProfileFile } from '../../profile/schema.ts';
+import { ProfileStore } from '../../profile/store.ts';
+import { type AccessOptions, buildConnectOptions } from '../../runner/connect-options.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { writeAtomic } from '../../state/files.ts';
+import { type AdoptedCluster, readCluster } from './adopt.ts';
+import { nameProfile } from './build-profile.ts';
+import { AdoptionError } from './error.ts';
+import type { FoundCa } from './find-ca.ts';
+import { VAULT_CA_HERE } from './vault-settings.ts';
+
+export interface AdoptionRequest extends AccessOptions {
+  hosts: readonly string[];
+  /** Keys of CAs that the members trust, if they are on this machine. */
+  caKey: readonly string[];
+  interaction: Interaction;
+  signal: AbortSignal;
+  onReading(host: string): void;
+}
+
+/** @throws WizardError `unsupported` with the reasons why the cluster cannot be adopted; `usage` for a host that is none */
+export async function readRunningCluster(
+  io: CommandIo,
+  { hosts, caKey, interaction, signal, onReading, ...access }: AdoptionRequest,
+): Promise<RunningCluster> {
+  const { openTransports } = await import('../../hosts/connect.ts');
+  const connectOptions = {
+    ...buildConnectOptions(io, interaction, signal, access),
+    onState: (host: string, phase: string) => {
+      if (phase === 'connected') onReading(host);
+    },
+  };
+  try {
+    const cluster = await readCluster({
+      hosts: hosts.map(parseHost),
+      connect: (each) => openTransports(each, connectOptions),
+      resolve: resolveAddresses,
+      keyFiles: caKey,
+      ask: async ({ retry, prompt }) =>
+        !retry && io.secrets.caPassphrase !== undefined
+          ? io.secrets.caPassphrase
+          : interaction.secret({ id: 'existing-ca', kind: 'ca-passphrase', prompt, retry }),
+      environment: io.environment,
+      signal,
+      now: Date.now,
+    });
+    return describeCluster(io, cluster);
+  } catch (thrown) {
+    if (!(thrown instanceof AdoptionError)) throw thrown;
+    throw new WizardError('unsupported', t`This cluster cannot be adopted as it is.`, {
+      why: thrown.problems.map(cleanLine).join('\n'),
+      next: [t`Nothing was changed.`],
+    });
+  }
+}
+
+/** Logins as typed in one field. */
+export const splitLogins = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);
+
+/** Files as typed in one field; their names may have blanks. */
+export const splitPaths = (text: string): string[] =>
+  text
+    .split(',')
+    .map((path) => path.trim())
+    .filter(Boolean);
+
+function parseHost(text: string): ReturnType<typeof parseHop> {
+  try {
+    return parseHop(text.trim());
+  } catch (cause) {
+    if (cause instanceof WizardError && cause.code === 'usage') throw cause;
+    throw new WizardError('usage', t`"${text}" is not a host for SSH.`, {
+      why: t`Expected user@host, host, or user@host:port.`,
+      next: ['etcd-wizard adopt pi@10.0.11.1 --name homelab'],
+      cause,
+    });
+  }
+}
+
+function describeCluster(io: CommandIo, cluster: AdoptedCluster): RunningCluster {
+  const { file, members, failed, dropped, ca } = cluster;
+  const isControlPlane = members.some(({ running }) => running.isControlPlane);
+  const parsed = parseProfile(file);
+  if (!parsed.ok)
+    throw new AdoptionError(parsed.problems.map(({ field, expected }) => t`${field}: a profile needs ${expected}.`));
+  return {
+    name: file.name,
+    members: members.map(({ running, listed, address }) => ({
+      name: listed.name,
+      address,
+      version: running.version,
+      service: running.service,
+      dataDir: running.dataDir,
+    })),
+    failed: failed.map(({ listed }) => listed.name),
+    changes: [...new Set([...dropped, ...(isControlPlane ? [] : listChanges(parsed.profile, cluster))])],
+    about: [
+      ...(failed.length > 0
+        ? [
+            t`${formatList(
+              failed.map(({ listed }) => listed.name),
+              t`does`,
+              t`do`,
+            )} not serve. Members can be replaced at once, before a replay.`,
+          ]
+        : []),
+      ...(file.ca?.source === 'vault' ? [] : (ca?.keyless ?? [])).map(
+        (name) =>
+          t`The key of the CA "${name}" is on none of the members, and without it no certificate can be issued. If you have it, name its file (--ca-key). If it is lost, "certs rotate-ca" changes to a new CA.`,
+      ),
+      isControlPlane
+        ? t`It is the etcd of a Kubernetes control plane: kubeadm goes on deciding its settings, version and members, and a replay changes none of its manifests. Health, diagnosis and certificates are had from here.`
+        : cluster.isRecovered
+          ? t`etcd-wizard built this cluster: a replay changes only what differs from the profile.`
+          : t`A replay keeps data, names, addresses and membership. It replaces configuration, certificates and service, one member at a time.`,
+      ...(file.etcd?.plainHttp
+        ? [
+            members.every(({ running }) => canServeBoth(running.version))
+              ? t`Members and clients go from http to https; clients may use both until you end that.`
+              : t`Members and clients go from http to https. This version of etcd cannot serve both to clients: the plan says how to choose.`,
+          ]
+        : []),
+    ],
+    save: (name) => saveCluster(io, cluster, name),
+  };
+}
+
+const listChanges = (profile: Profile, { members }: AdoptedCluster): string[] =>
+  members.flatMap(({ running, listed }) => {
+    const host = profile.hosts.find((each) => each.name === listed.name);
+    if (host === undefined) return [];
+    const layout = getLayout(profile, { name: host.name, init: running.facts.init });
+    const settings = buildMemberSettings(profile, host, { version: running.version, token: '', layout });
+    return listNoticeableChanges(running.settings, Object.fromEntries(settings));
+  });
+
+/** @returns the profile's path @throws WizardError `bad-input` for a name that is taken, `usage` for what cannot be one */
+export async function saveCluster(
+  io: Pick<CommandIo, 'paths'>,
+  {
+    ca,
+    client,
+    adopted,
+    file,
+    vaultCa,
+    copySecrets,
+  }: Pick<AdoptedCluster, 'client' | 'adopted' | 'file' | 'vaultCa' | 'copySecrets'> & {
+    ca?: Pick<FoundCa, 'trusted' | 'keys'>;
+  },
+  name: string,
+): Promise<string> {
+  await assertNameFree(io, name);
+  const state = new ClusterState(io.paths.state, name);
+  const named: ProfileFile = nameProfile(file, name, state.folder);
+  // First what frees the name for another attempt, last the profile: without it an interrupted run has left nothing that counts.
+  await state.saveAdopted(adopted, Date.now());
+  for (const anchor of ['client', 'peer'] as const) {
+    const certificatePem = ca?.trusted[anchor];
+    if (certificatePem !== undefined) await state.saveCa(anchor, { certificatePem, keyPem: ca?.keys[anchor] });
+  }
+  if (client) await state.clients.save(client);
+  if (copySecrets) await state.copies.save(copySecrets);
+  if (vaultCa !== undefined) await writeAtomic(join(state.folder, VAULT_CA_HERE), vaultCa, 0o600);
+  return new ProfileStore(io.paths.config).save(named);
+}
+
+/** @throws WizardError `bad-input` if a profile or a cluster of that name is on this machine; `usage` for what cannot be a name */
+export async function assertNameFree(io: Pick<CommandIo, 'paths'>, name: string): Promise<void> {
+  const store = new ProfileStore(io.paths.config);
+  if (!PROFILE_NAME.test(name))
+    throw new WizardError('usage', t`"${cleanLine(name).slice(0, 80)}" cannot be the name of a profile. ${NAME_RULE}`);
+  const known = await new ClusterState(io.paths.state, name).read();
+  const isTaken = (await store.has(name)) || (known.adopted === undefined && known.bootstrappedAt !== undefined);
+  if (!isTaken && (known.adopted !== undefined || known.ca.client === undefined)) return;
+  throw new WizardError('bad-input', t`There is already a cluster named ${name} on this computer.`, {
+    next: [
+      t`Choose another name:`,
+      'etcd-wizard adopt … --name NAME',
+      t`See which there are:`,
+      'etcd-wizard profile list',
+    ],
+  });
+}

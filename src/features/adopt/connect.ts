@@ -1,0 +1,185 @@
+/** Connects to the members of a running cluster, and reads how each runs. */
+
+import { isIP } from 'node:net';
+import { posix } from 'node:path';
+import { asWizardError, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { NOTIFY, RENEWAL, SNAPSHOTS } from '../../etcd/host-timers.ts';
+import type { EtcdMember } from '../../etcd/members.ts';
+import { EndpointClient } from '../../health/endpoint.ts';
+import { EndpointError } from '../../health/failure.ts';
+import { dialFrom } from '../../health/link.ts';
+import type { ConnectHost } from '../../hosts/connect.ts';
+import { readCopySecrets } from '../../hosts/copy-secrets.ts';
+import { gatherFacts, inspectHost } from '../../hosts/facts.ts';
+import { DialError, type Transport } from '../../hosts/transport.ts';
+import { stripBrackets } from '../../pki/hostname.ts';
+import type { TlsCredentials } from '../../pki/types.ts';
+import { LOGIN_FILE } from '../../plan/host-renewal.ts';
+import { AdoptionError } from './error.ts';
+import { listPkiFiles } from './pki-files.ts';
+import { CONTROL_PLANE, type FailedMember, type RunningMember, readRunningMember } from './running-member.ts';
+import { readNotifySettings, readSnapshotSettings } from './timer-settings.ts';
+import type { RenewalFiles } from './vault-settings.ts';
+
+export interface LoginOptions {
+  /** At least one member; the others are found in the cluster's own list and logged in to in the same way. */
+  hosts: readonly { host: string; user?: string; port?: number }[];
+  /** Opens one connection for each host; an unreachable host is its error. */
+  connect(hosts: readonly ConnectHost[]): Promise<Map<string, Transport | WizardError>>;
+  /** Addresses of a name, as this machine resolves it. */
+  resolve(name: string): Promise<string[]>;
+  signal: AbortSignal;
+}
+
+type Login = LoginOptions['hosts'][number];
+export interface Connected {
+  login: Login;
+  transport: Transport;
+  running: RunningMember;
+}
+
+export const getHost = (url = ''): string => (URL.canParse(url) ? stripBrackets(new URL(url).hostname) : '');
+
+export async function connectAll(
+  options: LoginOptions,
+  logins: readonly Login[],
+  opened: Transport[],
+): Promise<Connected[]> {
+  const hosts = logins.map((login): ConnectHost => ({ name: login.host, address: login.host, ssh: { ...login } }));
+  const connections = await options.connect(hosts);
+  for (const each of connections.values()) if (!(each instanceof WizardError)) opened.push(each);
+  return Promise.all(
+    logins.map(async (login) => {
+      const transport = connections.get(login.host);
+      if (transport === undefined || transport instanceof WizardError)
+        throw transport ?? new WizardError('connect', t`${login.host} is not connected.`);
+      const report = await inspectHost(
+        transport,
+        { discover: true, services: ['etcd'], mounts: ['/'], paths: [CONTROL_PLANE] },
+        options,
+      );
+      const running = readRunningMember(report, login.host);
+      const pki = listPkiFiles(running.settings);
+      const timers = [SNAPSHOTS.settings, NOTIFY.settings, RENEWAL.settings, ...Object.values(RENEWAL_FILES)];
+      const asked = { ...pki, files: [...pki.files, ...timers], publicKeys: true };
+      const { files } = await gatherFacts(transport, asked, options);
+      const snapshots = readSnapshotSettings(files[SNAPSHOTS.settings]?.content);
+      const renewal = await readRenewalFiles(transport, files, options);
+      const copySecrets = files[SNAPSHOTS.settings] && (await readCopySecrets(transport, options));
+      const timed = { snapshots, notify: readNotifySettings(files[NOTIFY.settings]?.content), copySecrets };
+      return { login, transport, running: { ...running, files, ...timed, ...(renewal && { renewal }) } };
+    }),
+  );
+}
+
+const RENEWAL_FILES = {
+  pairs: posix.join(RENEWAL.folder, 'pairs'),
+  ca: posix.join(RENEWAL.folder, 'vault-ca.pem'),
+};
+
+async function readRenewalFiles(
+  transport: Transport,
+  files: RunningMember['files'],
+  { signal }: Pick<LoginOptions, 'signal'>,
+): Promise<RenewalFiles | undefined> {
+  const settings = files[RENEWAL.settings]?.content;
+  if (settings === undefined) return undefined;
+  // The secret beside it stays on the host.
+  const script = `sed -n 's/.*"role_id":"\\([^"]*\\)".*/\\1/p' "$1"`;
+  const found = await transport.exec(script, {
+    args: [LOGIN_FILE],
+    privileged: true,
+    signal,
+    label: t`login for Vault`,
+  });
+  return {
+    settings,
+    pairs: files[RENEWAL_FILES.pairs]?.content ?? '',
+    caPem: files[RENEWAL_FILES.ca]?.content,
+    roleId: found.stdout.toString().trim(),
+  };
+}
+
+/** Logs in to a member that the user did not name, in the same way as to the first one. */
+export async function connectOther(
+  options: LoginOptions,
+  given: readonly Connected[],
+  member: EtcdMember,
+  credentials: TlsCredentials,
+  opened: Transport[],
+): Promise<Connected | FailedMember> {
+  const host = getHost(member.peerUrls[0]);
+  const login = { ...given[0]?.login, host };
+  try {
+    const [connected] = await connectAll(options, [login], opened);
+    if (connected !== undefined) return connected;
+    throw new WizardError('connect', t`${host} is not connected.`);
+  } catch (thrown) {
+    const error = asWizardError(thrown);
+    if (error.code === 'interrupted') throw thrown;
+    const [address] = isIP(host) === 0 ? await options.resolve(host) : [host];
+    if (address !== undefined && member.name !== '' && !(await isServing(given, member, credentials))) {
+      const { host: _host, ...ssh } = login;
+      return { listed: member, address, ssh };
+    }
+    if (thrown instanceof AdoptionError) throw thrown;
+    const { code, message, why, next } = error;
+    throw new WizardError(code, message, {
+      host: error.host,
+      why,
+      next: [
+        ...next,
+        t`If the login differs between the members, name each of them:`,
+        'etcd-wizard adopt USER@HOST USER@HOST …',
+      ],
+      cause: thrown,
+    });
+  }
+}
+
+/** Asked from the host of another member. */
+async function isServing(
+  [other]: readonly Connected[],
+  { clientUrls }: EtcdMember,
+  credentials: TlsCredentials,
+): Promise<boolean> {
+  const answers = await Promise.all(
+    clientUrls.map(async (url) => {
+      const client = new EndpointClient(url, credentials, { dial: other && dialFrom(other.transport, url) });
+      try {
+        await client.members();
+        return true;
+      } catch (thrown) {
+        if (!(thrown instanceof EndpointError || thrown instanceof DialError)) throw thrown;
+        return false;
+      } finally {
+        client.close();
+      }
+    }),
+  );
+  return answers.includes(true);
+}
+
+/** Members answer on the URLs that they advertise, or listen on, as their host reaches them. */
+export async function listMembers(members: readonly Connected[], credentials: TlsCredentials): Promise<EtcdMember[]> {
+  let last: Error | undefined;
+  for (const { running, transport } of members)
+    for (const url of running.clientUrls.map((each) =>
+      each.replace('//0.0.0.0', '//127.0.0.1').replace('//[::]', '//[::1]'),
+    )) {
+      const client = new EndpointClient(url, credentials, { dial: dialFrom(transport, url) });
+      try {
+        return (await client.members()).members;
+      } catch (thrown) {
+        if (!(thrown instanceof EndpointError || thrown instanceof DialError)) throw thrown;
+        last = thrown;
+      } finally {
+        client.close();
+      }
+    }
+  throw new WizardError('quorum', t`No member tells who belongs to the cluster.`, {
+    why: last && `${last.message}.`,
+    next: [t`Bring the cluster up as it was, then run the same command again.`],
+  });
+}

@@ -1,0 +1,47 @@
+/** Finds a client certificate on the members, for a cluster whose CA cannot issue one because its key is not there. */
+import { type CaFile, readCaFile } from '../../ca/existing/files.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { inspectCertificates } from '../../pki/certificate.ts';
+import { exportPrivateKey } from '../../pki/keys.ts';
+import { readPrivateKey } from '../../pki/private-key.ts';
+import { chainsTo } from '../../plan/leaves.ts';
+import { type CaOptions, toKeyError } from './find-ca.ts';
+import { listClientPairs, readCertificates } from './pki-files.ts';
+import type { RunningMember } from './running-member.ts';
+
+/**
+ * @param hosts connected members by name
+ * @param trusted PEM of the CAs that members trust for clients
+ * @returns undefined if no member has one. Its key is a secret
+ * @throws WizardError if the key cannot be read any more, as when its host is lost meanwhile
+ */
+export async function findClient(
+  members: readonly RunningMember[],
+  hosts: ReadonlyMap<string, Transport>,
+  trusted: string,
+  options: CaOptions,
+): Promise<{ certificatePem: string; keyPem: string } | undefined> {
+  const cas = inspectCertificates(trusted);
+  for (const { name, settings, files } of members) {
+    const pair = listClientPairs(settings).find(({ cert, key }) => {
+      const [info, ...sent] = readCertificates(files, cert).map((each) => each.info);
+      return (
+        info !== undefined &&
+        files[key]?.publicKey === info.publicKey &&
+        info.notAfter > options.now() &&
+        (info.extendedKeyUsage ?? ['clientAuth']).includes('clientAuth') &&
+        cas.some((ca) => chainsTo(info, ca, sent))
+      );
+    });
+    if (pair === undefined) continue;
+    const file: CaFile = { field: 'keyFile', path: pair.key, host: name, isUnsaved: true };
+    const key = await readCaFile(file, { ...options, transports: hosts }).catch((thrown: unknown) => {
+      throw toKeyError(file, thrown);
+    });
+    return {
+      certificatePem: files[pair.cert]?.content ?? '',
+      keyPem: exportPrivateKey(readPrivateKey(key.toString())),
+    };
+  }
+  return undefined;
+}

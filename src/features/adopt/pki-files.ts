@@ -1,0 +1,61 @@
+/** Certificates, keys and CAs of a running member: where they may lie. Pure. */
+import { posix } from 'node:path';
+import type { FileFact } from '../../base/facts.ts';
+import { type Certificate, parseCertificates } from '../../pki/certificate.ts';
+import type { Anchor } from '../../pki/types.ts';
+
+export interface Pair {
+  cert: string;
+  key: string;
+}
+
+export const TRUST_FLAGS: Record<Anchor, string> = { client: 'trusted-ca-file', peer: 'peer-trusted-ca-file' };
+
+type Settings = Readonly<Record<string, string>>;
+
+/** Names under which cfssl, openssl's guides and kubeadm keep a CA's key beside its certificate. */
+export const listKeyPaths = (certificate: string): string[] => {
+  const folder = posix.dirname(certificate);
+  const stem = certificate.replace(/\.[^./]+$/, '');
+  return [
+    ...new Set([`${stem}-key.pem`, `${stem}.key`, ...['ca-key.pem', 'ca.key'].map((name) => posix.join(folder, name))]),
+  ];
+};
+
+/** Clients' own pairs first, as how-tos and kubeadm name them; then the member's, which may be good for clients, too. */
+export function listClientPairs(settings: Settings): Pair[] {
+  const folder = posix.dirname(settings['trusted-ca-file'] || settings['cert-file'] || '/etc/etcd/ssl/ca.pem');
+  const beside = (cert: string, key: string) => ({ cert: posix.join(folder, cert), key: posix.join(folder, key) });
+  const flags = (prefix: string) => ({
+    cert: settings[`${prefix}cert-file`] ?? '',
+    key: settings[`${prefix}key-file`] ?? '',
+  });
+  return [
+    ...['client', 'etcd-client', 'root', 'admin'].flatMap((name) => [
+      beside(`${name}.pem`, `${name}-key.pem`),
+      beside(`${name}.crt`, `${name}.key`),
+    ]),
+    ...['healthcheck-client', '../apiserver-etcd-client'].map((name) => beside(`${name}.crt`, `${name}.key`)),
+    ...['client-', '', 'peer-'].map(flags),
+  ].filter(({ cert, key }) => cert.startsWith('/') && key.startsWith('/'));
+}
+
+/** What has to be read of a member. Of keys only the public part is. */
+export function listPkiFiles(settings: Settings): { files: string[]; secrets: string[] } {
+  const trusted = Object.values(TRUST_FLAGS).flatMap((flag) => settings[flag] || []);
+  const pairs = listClientPairs(settings);
+  const isAbsolute = (path: string) => path.startsWith('/');
+  return {
+    files: [...new Set([...trusted, ...pairs.map(({ cert }) => cert)])].filter(isAbsolute),
+    secrets: [...new Set([...trusted.flatMap(listKeyPaths), ...pairs.map(({ key }) => key)])].filter(isAbsolute),
+  };
+}
+
+/** @returns the certificates in a file; empty if it is missing, unreadable or holds none */
+export function readCertificates(files: Readonly<Record<string, FileFact>>, path = ''): Certificate[] {
+  try {
+    return parseCertificates(files[path]?.content ?? '');
+  } catch {
+    return [];
+  }
+}

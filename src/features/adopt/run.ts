@@ -1,0 +1,95 @@
+/** `adopt`: reads a running cluster into a saved profile, and says what a replay would change. */
+
+import type { RunningCluster } from '../../../components/services.ts';
+import { cleanLine } from '../../base/clean.ts';
+import { EXIT } from '../../base/errors.ts';
+import { formatCount } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { Prompter } from '../../frontends/plain/prompter.ts';
+import { createInteraction } from '../../frontends/run.ts';
+import { formatTable } from '../../frontends/text.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import { loadSecretFiles } from '../../runner/converge.ts';
+import { assertNameFree, readRunningCluster, splitLogins } from './adoption.ts';
+
+export interface AdoptCommandOptions extends AccessOptions {
+  name?: string;
+  caKey: string[];
+}
+
+/** @returns 0 @throws WizardError `unsupported` with the reasons why the cluster cannot be adopted */
+export async function runAdopt(
+  given: CommandIo,
+  hosts: readonly string[],
+  { name: wanted, ...options }: AdoptCommandOptions,
+): Promise<number> {
+  const io = await loadSecretFiles(given, options);
+  if (wanted !== undefined) await assertNameFree(io, wanted);
+  const cluster = await readAloud(io, hosts, options);
+  const name = wanted ?? cluster.name;
+  const path = await cluster.save(name);
+  if (io.flags.json) {
+    const { members, changes, failed } = cluster;
+    io.out(formatJsonLine({ name, path, members, changes, ...(failed.length > 0 && { failed }) }));
+    return EXIT.ok;
+  }
+  printMembers(io, cluster, name);
+  io.out(t`Saved ${path}`);
+  printText(io, [
+    '',
+    ...cluster.about,
+    ...cluster.changes,
+    ...cluster.failed.flatMap((member) => [
+      '',
+      t`Put a new member in the place of ${member}:`,
+      `  etcd-wizard member replace ${name} ${quote(member)}`,
+    ]),
+    '',
+    t`See every change before anything is done:`,
+    `  etcd-wizard plan ${name} --diff`,
+  ]);
+  return EXIT.ok;
+}
+
+/** Asks for the host, and for a name once the cluster has been read. */
+export async function adoptWithPrompts(io: CommandIo, prompter: Prompter): Promise<void> {
+  const typed = await prompter.text(t`One of its hosts, such as pi@10.0.11.1 (< to go back)> `);
+  const hosts = splitLogins(typed);
+  if (hosts.length === 0 || typed === '<') return;
+  const cluster = await readAloud(io, hosts, { caKey: [] });
+  printMembers(io, cluster, 'Found');
+  printText(io, [...cluster.about, ...cluster.changes]);
+  const name = await prompter.text(t`Name of its profile [${cluster.name}], < to go back> `);
+  if (name === '<') return;
+  prompter.print(t`Saved ${cleanLine(await cluster.save(name || cluster.name))}`);
+}
+
+const readAloud = async (
+  io: CommandIo,
+  hosts: readonly string[],
+  options: Omit<AdoptCommandOptions, 'name'>,
+): Promise<RunningCluster> =>
+  readRunningCluster(io, {
+    ...options,
+    hosts,
+    interaction: await createInteraction(io),
+    signal: io.signal,
+    onReading: (host) => {
+      if (!io.flags.json) io.err(t`Reading ${cleanLine(host)}`);
+    },
+  });
+
+function printMembers(io: CommandIo, { members }: RunningCluster, heading: string): void {
+  io.out(t`${heading}: ${formatCount(members.length, 'member')}, read and not changed.`);
+  for (const line of formatTable(
+    members.map((each) => [`  ${each.name}`, each.address, `etcd ${each.version}`, each.service, each.dataDir]),
+  ))
+    io.out(cleanLine(line));
+}
+
+function printText(io: CommandIo, lines: readonly string[]): void {
+  for (const line of lines) io.err(cleanLine(line));
+}

@@ -1,0 +1,138 @@
+/** Reads the one etcd that runs on a host, with its effective settings, from the host's discovery. */
+
+import { posix } from 'node:path';
+import type { HostFacts } from '../../base/facts.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import type { CopySecrets } from '../../etcd/host-timers.ts';
+import { MANIFESTS } from '../../etcd/layout.ts';
+import type { EtcdMember } from '../../etcd/members.ts';
+import { parseDiscovery } from '../../hosts/discovery/discovery.ts';
+import { chooseEtcd, type EtcdInstance, getSetting } from '../../hosts/discovery/instances.ts';
+import type { HostReport } from '../../hosts/facts.ts';
+import type { ProfileFile, SshSettings } from '../../profile/schema.ts';
+import { AdoptionError } from './error.ts';
+import type { RenewalFiles } from './vault-settings.ts';
+
+export interface RunningMember {
+  name: string;
+  /** By flag, defaults left out. */
+  settings: Record<string, string>;
+  /** systemd unit or OpenRC service, without suffix; `kubelet` for a static pod. */
+  service: string;
+  /** Of a static pod. */
+  image?: string;
+  /** It is the etcd of a Kubernetes, whose manifest kubeadm writes. */
+  isControlPlane: boolean;
+  dataDir: string;
+  /** The write-ahead log, if it lies apart from the data. */
+  walDir?: string;
+  /** Its program as it was started. */
+  program: string;
+  version: string;
+  clientUrls: string[];
+  peerUrls: string[];
+  facts: HostFacts;
+  /** Its certificates and CAs, and the public part of keys beside them; empty until they are read. */
+  files: HostFacts['files'];
+  /** What an earlier profile asked for. */
+  snapshots?: ProfileFile['snapshots'];
+  notify?: ProfileFile['notify'];
+  /** What opens the copies of its snapshots elsewhere. */
+  copySecrets?: CopySecrets;
+  /** Of a host that renews its certificates at Vault. */
+  renewal?: RenewalFiles;
+}
+
+export interface FoundMember extends FailedMember {
+  running: RunningMember;
+}
+
+/** All that the others know of a member that does not serve. */
+export interface FailedMember {
+  listed: EtcdMember;
+  /** The host's address that etcd listens on. */
+  address: string;
+  ssh: SshSettings;
+}
+
+/** @throws AdoptionError with everything that keeps this etcd from being adopted */
+export function readRunningMember(report: HostReport, host: string): RunningMember {
+  const { facts } = report;
+  const found = parseDiscovery(report);
+  const { member, others } = chooseEtcd(found, { name: '' });
+  const { process } = member ?? {};
+  const { argv: [argument = ''] = [] } = process ?? {};
+  if (member === undefined || process === undefined)
+    throw new AdoptionError([t`No etcd runs on ${host}. Start it first, as it was.`]);
+  const more = others.filter((each) => each.process !== undefined);
+  if (more.length > 0)
+    throw new AdoptionError([
+      t`Several etcds run on ${host}: ${formatList([member, ...more].map(({ label }) => label))}.`,
+    ]);
+  const settings = Object.fromEntries(
+    member.effective.settings
+      .filter(({ kind, value }) => kind !== 'default' && value !== '')
+      .map(({ flag, value }) => [flag, value]),
+  );
+  const program = argument.startsWith('/') ? argument : (process.exe ?? '');
+  const problems = [...listProblems(member, settings, program)].map((problem) => `${host}: ${problem}`);
+  if (problems.length > 0) throw new AdoptionError(problems);
+  const list = (flag: string) =>
+    getSetting(member, flag)
+      .split(',')
+      .map((url) => url.trim())
+      .filter(Boolean);
+  return {
+    name: getSetting(member, 'name'),
+    settings,
+    ...(isStaticPod(member)
+      ? { service: 'kubelet', image: member.manager?.launch.image }
+      : { service: member.manager?.name ?? '' }),
+    dataDir: process.dataDir ?? '',
+    ...(settings['wal-dir'] && { walDir: member.locate(settings['wal-dir']).path }),
+    program,
+    version: process.version ?? facts.etcd?.version ?? '',
+    clientUrls: [...new Set([...list('advertise-client-urls'), ...list('listen-client-urls')])],
+    peerUrls: list('initial-advertise-peer-urls'),
+    isControlPlane: isStaticPod(member) && facts.files[CONTROL_PLANE] !== undefined,
+    facts,
+    files: {},
+  };
+}
+
+function* listProblems(etcd: EtcdInstance, settings: Record<string, string>, program: string): Generator<string> {
+  const { manager, container, process } = etcd;
+  if (isStaticPod(etcd)) {
+    yield* listPodProblems(etcd, settings);
+    return;
+  }
+  if (container !== undefined)
+    yield t`etcd runs in a container. Members that systemd, OpenRC or the kubelet runs can be adopted, other containers cannot yet.`;
+  else if (manager === undefined || (manager.kind !== 'systemd' && manager.kind !== 'openrc'))
+    yield t`etcd was not started by a systemd unit or OpenRC service of its own. Start it by one, then adopt it.`;
+  if (process?.isEnvironmentHidden) yield t`its settings can be read by root only. Allow this login to use sudo.`;
+  // The new unit hides home folders from etcd, and runs it as a user of its own.
+  if (/^\/(root|home|run\/user|tmp|var\/tmp)\//.test(program))
+    yield t`its program is ${program}, which a service cannot run safely. Move it to /usr/local/bin, and restart it from there.`;
+}
+
+const isStaticPod = ({ manager }: EtcdInstance): boolean => manager?.kind === 'static-pod';
+
+/** It lies where a Kubernetes control plane runs. */
+export const CONTROL_PLANE = posix.join(MANIFESTS, 'kube-apiserver.yaml');
+const KUBEADM_PKI = '/etc/kubernetes/pki/etcd/';
+
+/** Static pods can be adopted in kubeadm's layout, as it has them in a control plane and in its guide for an external etcd. */
+function* listPodProblems(
+  { manager, process, locate }: EtcdInstance,
+  settings: Record<string, string>,
+): Generator<string> {
+  if (manager?.label !== `static pod: ${posix.join(MANIFESTS, 'etcd.yaml')}`)
+    yield t`its manifest is not ${posix.join(MANIFESTS, 'etcd.yaml')}.`;
+  for (const folder of [process?.dataDir ?? '', settings['wal-dir'] ?? ''])
+    if (locate(folder).path !== folder && folder !== '')
+      yield t`its data lies in ${locate(folder).path}, but ${folder} in the container. Both have to be the same.`;
+  const elsewhere = ['cert-file', 'trusted-ca-file'].filter((flag) => !settings[flag]?.startsWith(KUBEADM_PKI));
+  if (elsewhere.length > 0) yield t`it has no certificates in ${KUBEADM_PKI.slice(0, -1)}, as kubeadm has them.`;
+}

@@ -1,0 +1,32 @@
+/** Reads back what the profile asked of a host's timers, from their settings there. */
+import { posix } from 'node:path';
+import { getLanguage } from '../../base/language.ts';
+import { parseCopyPlace } from '../../profile/copies-schema.ts';
+import { readWay } from '../../profile/notify-services.ts';
+import type { ProfileFile } from '../../profile/schema.ts';
+
+const DAY_S = 86_400;
+const HOUR_S = 3600;
+
+const readAssignments = (text: string): Record<string, string | undefined> =>
+  Object.fromEntries([...text.matchAll(/^(\w+)='?([^'\n]+)'?$/gm)].map(([, name, value]) => [name, value]));
+
+/** @param text of plan/host-snapshots; undefined where there is none */
+export function readSnapshotSettings(text = ''): ProfileFile['snapshots'] {
+  const { folder, copy_to: to, ...counts } = readAssignments(text);
+  const [every, keep, copies] = [Number(counts.every), Number(counts.keep), Number(counts.copy_keep)];
+  if (!(every >= HOUR_S) || !(keep >= 1) || folder === undefined) return undefined;
+  return {
+    every: every % DAY_S === 0 ? `${every / DAY_S}d` : `${every / HOUR_S}h`,
+    keep,
+    directory: posix.dirname(folder),
+    ...(to !== undefined && parseCopyPlace(to) && copies >= 1 && { copies: { to, keep: copies } }),
+  };
+}
+
+/** @param text of replay/host-notify; undefined where there is none */
+export function readNotifySettings(text = ''): ProfileFile['notify'] {
+  const way = readWay(readAssignments(text));
+  // Its texts are there, and not the name of their language.
+  return way && { ...way, language: getLanguage() };
+}

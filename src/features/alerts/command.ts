@@ -1,0 +1,32 @@
+/** The command line of `notify`. */
+
+import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import type { NotifyOptions } from './run.ts';
+
+export function addNotifyCommand(program: CliCommand): void {
+  program
+    .command('notify')
+    .argument(...PROFILE)
+    .description('have the hosts watch each other, and write to you when the cluster needs help')
+    .examples(
+      'etcd-wizard notify homelab --to ntfy:https://ntfy.sh/TOPIC',
+      'etcd-wizard notify homelab --to mail:you@example.org --server smtps://smtp.example.org --login you@example.org',
+      'etcd-wizard notify homelab --to matrix:https://matrix.example.org/!ROOM:example.org',
+      'etcd-wizard notify homelab --to webhook --secret-file FILE',
+      'etcd-wizard notify homelab --off',
+    )
+    .option('--to <service>', 'ntfy:URL/TOPIC, mail:ADDRESS, matrix:URL/!ROOM, webhook, or command:/PATH on the hosts')
+    .option('--server <url>', 'mail server, as smtps://HOST or smtp://HOST')
+    .option('--login <name>', 'name with which the mail server lets the hosts in')
+    .option(
+      '--secret-file <file>',
+      'file with the password, token or address of the webhook, - for standard input; default: it is asked for',
+    )
+    .option('--off', 'end it')
+    .option('--dry-run', 'show the plan and stop')
+    .accessOptions()
+    .runs(async (io, profile: string, options: NotifyOptions & AccessOptions) =>
+      (await import('../operations.ts')).runOperation(io, 'notify', profile, options),
+    );
+}

@@ -1,0 +1,156 @@
+/** `notify`: writes into the profile to whom the hosts write when the cluster needs help, and replays it. */
+
+import { text } from 'node:stream/consumers';
+import { WizardError } from '../../base/errors.ts';
+import { getLanguage, t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { registerSecret } from '../../base/secrets/known.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { Interaction } from '../../plan/interaction.ts';
+import type { NotifySettings } from '../../profile/notify-schema.ts';
+import {
+  findService,
+  isUnencrypted,
+  isValidSecret,
+  type NotifyService,
+  needsSecret,
+} from '../../profile/notify-services.ts';
+import { parseProfile } from '../../profile/parse.ts';
+import type { Profile, ProfileFile } from '../../profile/schema.ts';
+import type { LoadedProfile } from '../../profile/store.ts';
+import { createOwnFileError } from '../../runner/own-file-error.ts';
+import { canAsk, type OperationRequest } from '../../runner/run.ts';
+import { readSecretFile } from '../../state/secret-file.ts';
+
+export interface NotifyOptions {
+  to?: string;
+  server?: string;
+  login?: string;
+  secretFile?: string;
+  off?: boolean;
+  dryRun?: boolean;
+}
+
+/** @throws WizardError `usage` for settings that cannot be, `bad-input` for a profile in a file of the user's own */
+export async function buildRequest(
+  io: CommandIo,
+  loaded: LoadedProfile,
+  reference: string,
+  options: NotifyOptions,
+): Promise<OperationRequest> {
+  if (options.to === undefined && !options.off && loaded.file.notify === undefined)
+    throw new WizardError('usage', t`Nobody is named to whom the hosts could write.`, {
+      next: [
+        t`Name a service, for example:`,
+        ...EXAMPLES.map((each) => `etcd-wizard notify ${quote(reference)} ${each}`),
+      ],
+    });
+  const apply = (file: ProfileFile) => withNotify(file, options);
+  const file = apply(loaded.file);
+  const profile = parseChanged(file);
+  if (!loaded.stored && JSON.stringify(file.notify) !== JSON.stringify(loaded.file.notify))
+    throw createOwnFileError(loaded, [
+      ...(file.notify
+        ? [t`Write this line into it, then run the same command again:`, `notify: ${JSON.stringify(file.notify)}`]
+        : [t`Take "notify" out of it, and run the profile:`, `etcd-wizard replay ${quote(reference)}`]),
+    ]);
+  const request: OperationRequest = {
+    profile: { ...loaded, profile },
+    profileName: reference,
+    operation: { allowed: {}, journal: { kind: 'alerts' } },
+    ...(loaded.stored && { edit: { apply, when: 'planned' } }),
+  };
+  const { notify } = profile;
+  if (notify === undefined) return request;
+  // A first plan says that the hosts get one.
+  if (options.dryRun) return { ...request, ...(loaded.file.notify === undefined && { notifySecret: '' }) };
+  const given = options.secretFile && (await readSecret(io, options.secretFile));
+  return {
+    ...request,
+    async around(converge, run) {
+      const notifySecret = given ?? (await askSecret(io, notify, profile.name, run.interaction));
+      checkSecret(notify, notifySecret);
+      // The plan warns about the other services; it never sees a webhook's URL.
+      if (notify.to === 'webhook' && isUnencrypted(notifySecret))
+        run.emit({
+          type: 'note',
+          text: t`The webhook uses http://, so others on the network can read its secret URL. Use https:// if you can.`,
+        });
+      const { outcome, summary } = await converge({ ...request, notifySecret }, run);
+      const isSet = outcome !== 'declined' && outcome !== 'nothing-to-do';
+      return {
+        outcome,
+        summary: [
+          ...summary,
+          ...(isSet
+            ? [t`The service has accepted a test message from each host. If one is missing, check your spam folder.`]
+            : []),
+        ],
+      };
+    },
+  };
+}
+
+async function readSecret({ stdin }: CommandIo, file: string): Promise<string> {
+  if (file !== '-') return readSecretFile(file);
+  const [line = ''] = (await text(stdin)).split(/\r?\n/, 1);
+  registerSecret(line);
+  return line;
+}
+
+const EXAMPLES = [
+  '--to ntfy:https://ntfy.sh/TOPIC',
+  '--to mail:you@example.org --server smtps://SERVER --login you@example.org',
+];
+
+function withNotify(file: ProfileFile, { to, server, login, off }: NotifyOptions): ProfileFile {
+  const { notify: before, ...rest } = file;
+  if (off) return rest;
+  if (to === undefined) return file;
+  const isSame = before?.to === to && before.server === server && before.login === login;
+  return isSame
+    ? file
+    : { ...rest, notify: { to, ...(server && { server }), ...(login && { login }), language: getLanguage() } };
+}
+
+/** @throws WizardError `usage` that names the flags */
+function parseChanged(file: ProfileFile): Profile {
+  const parsed = parseProfile(file);
+  if (parsed.ok) return parsed.profile;
+  const problems = parsed.problems.map(
+    ({ field, expected }) => t`${field.replace(/^notify\./, '--')}: expected ${expected}.`,
+  );
+  throw new WizardError('usage', t`The hosts cannot write like this.`, { why: problems.join('\n') });
+}
+
+const PROMPTS: Partial<Record<NotifyService, string>> = {
+  ntfy: t`Access token of the topic; empty if everybody may write to it`,
+  matrix: t`Long-lived access token of the sending account (one copied from Element may expire)`,
+  mail: t`Password for the mail server`,
+  webhook: t`Address of the webhook, beginning with https://`,
+};
+
+async function askSecret(
+  io: CommandIo,
+  notify: NotifySettings,
+  cluster: string,
+  { secret }: Pick<Interaction, 'secret'>,
+): Promise<string> {
+  const need = needsSecret(notify);
+  if (need === 'no' || (need === 'maybe' && !canAsk(io))) return '';
+  const prompt = PROMPTS[findService(notify.to)?.service ?? 'webhook'] ?? '';
+  const mayBeEmpty = need === 'maybe';
+  const typed = await secret({ id: `notify:${cluster}`, kind: 'notify-secret', prompt, retry: false, mayBeEmpty });
+  registerSecret(typed);
+  if (typed === undefined) throw new WizardError('interrupted', t`Nothing was changed.`);
+  return typed;
+}
+
+/** @throws WizardError `usage` */
+function checkSecret(notify: NotifySettings, secret: string): void {
+  if (isValidSecret(notify, secret)) return;
+  if (notify.to !== 'webhook') throw new WizardError('usage', t`The password or token contains a control character.`);
+  throw new WizardError('usage', t`This is no address of a webhook.`, {
+    why: t`It begins with https:// or http://, and has no blanks. It is not shown, since who knows it can write there.`,
+  });
+}

@@ -1,0 +1,240 @@
+/** `certs list`: every certificate and when it expires. Reads only. */
+
+import { resolve } from 'node:path';
+import { formatCertificate } from '../../base/certificate-name.ts';
+import { cleanLine } from '../../base/clean.ts';
+import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
+import type { HostFacts } from '../../base/facts.ts';
+import { formatCount } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { getLayout } from '../../etcd/layout.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { createInteraction } from '../../frontends/run.ts';
+import { formatTable } from '../../frontends/text.ts';
+import { renderTextfile } from '../../handoff/textfile.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import type { Rotation } from '../../plan/controller-state.ts';
+import { buildExpiryTable, type ExpiryRow } from '../../plan/expiry-table.ts';
+import type { Interaction } from '../../plan/interaction.ts';
+import { listFactQuestions } from '../../plan/questions.ts';
+import { findRenewalFailure } from '../../plan/renewal-failure.ts';
+import { listRefusedSerials } from '../../plan/revocation.ts';
+import { describeRotation } from '../../plan/rotation-phases.ts';
+import { formatUnfinished, listUnfinished } from '../../plan/unfinished.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { openProfile } from '../../profile/store.ts';
+import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
+import { loadSecretFiles } from '../../runner/converge.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { writeAtomic } from '../../state/files.ts';
+import { formatIssuedClients, listIssuedClients } from './clients.ts';
+import { writeReminder } from './reminder.ts';
+
+interface FailedHost {
+  host: string;
+  error: WizardError;
+}
+
+interface CertificateTable {
+  rows: ExpiryRow[];
+  failed: FailedHost[];
+  /** Hosts that should renew their certificates by themselves, and do not. */
+  renewalFailures: { host: string; why: string }[];
+  rotation?: Pick<Rotation, 'phase' | 'since' | 'verified'>;
+  /** By member: the serial numbers that it refuses; undefined if its host could not be read. */
+  refused: Map<string, string[] | undefined>;
+}
+
+export interface HostAccess {
+  interaction: Interaction;
+  signal: AbortSignal;
+  access?: AccessOptions;
+}
+
+/**
+ * @param options.ics calendar file to write
+ * @param options.textfile file to write for Prometheus' node_exporter
+ * @returns 0 all valid, 2 some are due or not yet revoked everywhere, 1 some expired or are missing, 6 a host could not be read
+ */
+export async function listCertificates(
+  given: CommandIo,
+  name: string,
+  { ics, textfile, ...access }: AccessOptions & { ics?: string; textfile?: string },
+): Promise<number> {
+  const io = await loadSecretFiles(given, access);
+  const { profile } = await openProfile(io, name);
+  const by: HostAccess = { interaction: await createInteraction(io), signal: io.signal, access };
+  const { rows, failed, renewalFailures, rotation, refused } = await readCertificateTable(io, profile, by);
+  const state = new ClusterState(io.paths.state, profile.name);
+  const clients = await listIssuedClients(state, Date.now(), refused);
+  // A rotation has a fuller description of its own.
+  const unfinished = listUnfinished({ ...(await state.read()), rotation: undefined }, quote(name));
+  const isRevoking = clients.some(({ acceptedBy }) => acceptedBy);
+  if (isRevoking && unfinished.length === 0)
+    unfinished.push({
+      what: t`Some members still accept a revoked certificate.`,
+      command: `etcd-wizard replay ${quote(name)}`,
+    });
+  const reminder = ics === undefined ? undefined : await writeReminder(io, { name, profile, rows, file: ics });
+  if (reminder && 'existing' in reminder)
+    throw new WizardError('bad-input', t`${reminder.existing} is there already, and is no reminder.`, {
+      next: [t`Choose another file.`],
+    });
+  if (textfile !== undefined) await writeTextfile(textfile, profile.name, rows);
+  if (io.flags.json)
+    io.out(
+      formatJsonLine({
+        ...toJson(rows, failed),
+        ...(profile.ca.vault?.renewOnHosts && { renewalFailures }),
+        ...(rotation && { rotation }),
+        clients,
+        ...(unfinished.length > 0 && { unfinished }),
+        reminder: reminder && { file: reminder.files[0], date: reminder.date },
+      }),
+    );
+  else {
+    for (const line of formatTable([HEAD, ...rows.map(formatRow)])) io.out(line);
+    const elsewhere = formatIssuedClients(clients).map((row) => row.map(cleanLine));
+    if (elsewhere.length > 0) {
+      io.out(t`\nClients in other hands; a replaced certificate stays valid until it expires or is revoked:`);
+      for (const line of formatTable([CLIENT_HEAD, ...elsewhere])) io.out(line);
+    }
+    for (const { host, error } of failed)
+      io.err(cleanLine(t`${host} could not be checked; showing the recorded certificates: ${error.message}`));
+    for (const { host, why } of renewalFailures)
+      io.err(cleanLine(t`${host} could not renew its certificates by itself. ${why}`));
+    for (const each of unfinished) io.err(cleanLine(formatUnfinished(each)));
+    for (const line of listNextSteps(rows, quote(name))) io.err(line);
+    for (const line of rotation ? describeRotation(profile, rotation, quote(name)) : []) io.err(line);
+    if (reminder)
+      io.err(cleanLine(t`A reminder for ${reminder.date} is in ${reminder.files[0]}. Open it with your calendar.`));
+  }
+  return getExitCode(rows, failed.length) || (isRevoking ? EXIT.changes : EXIT.ok);
+}
+
+/**
+ * Every certificate of a cluster. Reads certificates only, no keys, and does not contact etcd.
+ * @param by absent: contacts no host and uses the certificates recorded on this machine
+ */
+export async function readCertificateTable(
+  io: CommandIo,
+  profile: Profile,
+  by?: HostAccess,
+): Promise<CertificateTable> {
+  const state = await new ClusterState(io.paths.state, profile.name).read();
+  const questions = listFactQuestions(profile);
+  const facts: HostFacts[] = [];
+  const failed: FailedHost[] = [];
+  const gather = async ([host, transport]: [string, Transport | WizardError]) => {
+    try {
+      if (transport instanceof WizardError) throw transport;
+      const { gatherFacts } = await import('../../hosts/facts.ts');
+      const found = await gatherFacts(transport, { files: questions.get(host)?.files ?? [] }, { signal: by?.signal });
+      // Without root, protected files would seem to be missing.
+      if (found.privilege === 'none')
+        throw new WizardError('privilege', t`${found.user} cannot become root there.`, { host });
+      facts.push(found);
+    } catch (thrown) {
+      const error = asWizardError(thrown);
+      // A missing terminal and an interruption are not failures of the host.
+      if (error.code === 'interrupted' || error.code === 'no-terminal') throw error;
+      failed.push({ host, error });
+    }
+  };
+  if (by !== undefined) {
+    const options = buildConnectOptions(io, by.interaction, by.signal, by.access);
+    await withTransports(profile.hosts, options, (opened) => Promise.all([...opened].map(gather)));
+  }
+  const { inspectCertificates } = await import('../../pki/certificate.ts');
+  const now = Date.now();
+  const rows = buildExpiryTable({ profile, facts, state, now, inspect: inspectCertificates });
+  const renewalFailures = facts.flatMap(({ host, files }) => {
+    const why = findRenewalFailure(
+      rows.flatMap((row) => (row.host === host ? (row.info ?? []) : [])),
+      now,
+      files,
+    );
+    return why === undefined ? [] : [{ host, why }];
+  });
+  const { phase, since, verified } = state.rotation ?? {};
+  const refused = new Map(
+    profile.hosts.map(({ name }) => {
+      const found = facts.find(({ host }) => host === name);
+      return [name, found && listRefusedSerials(getLayout(profile, { name, init: found.init }), found)];
+    }),
+  );
+  return { rows, failed, renewalFailures, refused, ...(phase && since && { rotation: { phase, since, verified } }) };
+}
+
+/** For Prometheus' node_exporter. */
+export const writeTextfile = (file: string, cluster: string, rows: readonly ExpiryRow[]): Promise<void> =>
+  writeAtomic(resolve(file), renderTextfile(cluster, rows), 0o644);
+
+const CLIENT_HEAD = [t`client`, t`left`, t`expires`, t`issuer`, t`certificate`, t`copied to`];
+const HEAD = [t`host`, t`certificate`, t`left`, t`expires`, t`issuer`, t`names`];
+
+const STATES: Record<ExpiryRow['state'], string> = {
+  fine: '',
+  due: t`due`,
+  expired: t`expired`,
+  missing: t`missing`,
+  unreadable: t`unreadable`,
+};
+
+function formatRow({
+  host,
+  certificate,
+  state,
+  recorded,
+  commonName,
+  names,
+  issuer,
+  notAfter,
+  daysLeft,
+}: ExpiryRow): string[] {
+  const left = state === 'expired' || daysLeft === undefined ? STATES[state] : formatCount(daysLeft, 'day');
+  return [
+    host,
+    formatCertificate(certificate),
+    `${left}${state === 'due' ? t`, due` : ''}${recorded && state !== 'missing' ? t` (as recorded)` : ''}`,
+    notAfter === undefined ? '-' : new Date(notAfter).toISOString().slice(0, 10),
+    issuer ?? '-',
+    [...(names.length > 0 ? names : [commonName ?? '-'])].join(' '),
+  ].map(cleanLine);
+}
+
+function listNextSteps(rows: readonly ExpiryRow[], profileArg: string): string[] {
+  const isCa = ({ certificate }: ExpiryRow) => certificate.endsWith('CA');
+  const leaves = rows.filter((row) => !isCa(row));
+  const old = ({ state }: ExpiryRow) => state === 'due' || state === 'expired';
+  return [
+    ...(leaves.some(old) ? [t`To renew what is due:`, `etcd-wizard certs renew ${profileArg}`] : []),
+    ...(rows.filter(isCa).some(old)
+      ? [
+          t`A CA is near its end; a new one takes a time in which both are trusted:`,
+          `etcd-wizard certs rotate-ca ${profileArg}`,
+        ]
+      : []),
+    ...(leaves.some(({ state, recorded }) => state === 'missing' && recorded === undefined)
+      ? [t`To make what is missing:`, `etcd-wizard replay ${profileArg}`]
+      : []),
+  ];
+}
+
+function getExitCode(rows: readonly ExpiryRow[], failed: number): number {
+  const has = (...states: ExpiryRow['state'][]) =>
+    rows.some(({ state, recorded }) => states.includes(state) && !(recorded && state === 'missing'));
+  if (has('expired', 'missing', 'unreadable')) return EXIT.failed;
+  if (failed > 0) return EXIT.unknown;
+  return has('due') ? EXIT.changes : EXIT.ok;
+}
+
+const toJson = (rows: readonly ExpiryRow[], failed: readonly FailedHost[]) => ({
+  certificates: rows.map(({ info: _, ...row }) => ({
+    ...row,
+    notAfter: row.notAfter === undefined ? undefined : new Date(row.notAfter).toISOString(),
+  })),
+  notLookedAt: failed.map(({ host, error }) => ({ host, what: error.message, why: error.why })),
+});

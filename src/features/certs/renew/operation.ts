@@ -1,0 +1,65 @@
+/** A renewal needs existing members with the cluster's trusted CA. Anything else takes a replay. */
+
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import type { Operation } from '../../../engine/options.ts';
+import { checkHostCertificates } from '../../../plan/certificates.ts';
+import { stop } from '../../../plan/finding.ts';
+import { stopForAdopted } from '../../../plan/preflight/adopted.ts';
+import type { Check } from '../../../plan/preflight/check.ts';
+import type { Plan } from '../../../plan/types.ts';
+import { hasTrustedCa } from '../../../plan/view.ts';
+
+const check: Check = (cluster) => {
+  const { input, hosts, anchors, profileArg } = cluster;
+  const missing = hosts.filter(
+    (view) =>
+      anchors.some((anchor) => view.facts.files[view.layout.trust[anchor]] === undefined) ||
+      checkHostCertificates(cluster, view).every(({ found }) => found === undefined),
+  );
+  // The file would be replaced with the certificates, but only take effect at the next start.
+  const drifted = hosts.filter(
+    (view) => !missing.includes(view) && anchors.some((anchor) => hasTrustedCa(cluster, view, anchor) === false),
+  );
+  return [
+    stopForAdopted(cluster, t`Certificates are renewed when all have this cluster’s configuration.`),
+    missing.length > 0 &&
+      stop('nothing-to-renew', missing, {
+        what: t`${formatList(missing, t`has`, t`have`)} no certificates of ${input.profile.name} to renew.`,
+        why: t`Renewal replaces certificates that are there; it makes no member and changes no trust.`,
+        remedy: [t`Bring the hosts to what the profile says:`, `etcd-wizard replay ${profileArg}`],
+      }),
+    drifted.length > 0 &&
+      stop('renew-other-trust', drifted, {
+        what: t`The file of trusted CAs on ${formatList(drifted)} is not as this cluster has it.`,
+        why: t`Renewal changes no trust.`,
+        remedy: [t`Put it right first:`, `etcd-wizard replay ${profileArg}`],
+      }),
+  ];
+};
+
+/** Exported client files are copies that still hold the old certificate. */
+function listRenewalSteps({ actions, cluster }: Plan, profileArg: string): string[] {
+  const clients = actions.flatMap((action) =>
+    action.kind === 'issue-client' || action.kind === 'import-client' ? [action.leaf.commonName] : [],
+  );
+  return [
+    '',
+    ...(clients.length > 0 ? [t`Clients elsewhere keep their old certificate until they get the new one:`] : []),
+    ...clients.map((client) => `  etcd-wizard certs export ${profileArg} --client ${client} --out ./${client} --force`),
+    t`See when the certificates expire now, and renew the reminder in your calendar:`,
+    `  etcd-wizard certs list ${profileArg} --ics ${cluster}.ics`,
+  ];
+}
+
+/** @param renews certificates past two thirds of their life, or all */
+export const createRenewal = (profileName: string, renews: 'due' | 'all'): Operation => ({
+  allowed: { renews },
+  plan: { check },
+  resume: `etcd-wizard certs renew ${quote(profileName)}${renews === 'all' ? ' --all' : ''}`,
+  journal: { kind: 'renewal' },
+  beginsAnew: renews === 'all',
+  isGradual: true,
+  conclude: async (_, plan) => (plan.actions.length === 0 ? [] : listRenewalSteps(plan, quote(profileName))),
+});

@@ -1,0 +1,162 @@
+/** Prepares a rotation: the new CA, and what is known of the old one. Nothing is written before the plan is accepted. */
+
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import type { CaSource } from '../../../ca/types.ts';
+import { getCaName } from '../../../engine/apply/authority.ts';
+import type { CaMaterials } from '../../../pki/ca.ts';
+import { inspectCertificate } from '../../../pki/certificate.ts';
+import { getValidity } from '../../../pki/expiry.ts';
+import type { Anchor, IssuedLeaf, LeafSpec } from '../../../pki/types.ts';
+import type { CaPart, ControllerState, Rotation } from '../../../plan/controller-state.ts';
+import { getCaDays, listLeafSpecs } from '../../../plan/leaves.ts';
+import { joinPem } from '../../../plan/rotation.ts';
+import { hasOwnAuthority } from '../../../profile/authority.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { getKeyFile, getNextKeyFile } from '../../../state/cas.ts';
+import type { RotationStep } from './phases.ts';
+
+export interface FirstPhaseOptions {
+  /** With its new `ca` section. */
+  profile: Profile;
+  /** The `ca` section before it was changed, where that is known. */
+  former: Profile['ca'] | undefined;
+  state: ControllerState;
+  /** The new CA. It must not know the old one. */
+  source: CaSource;
+  /** Encrypts the keys of new CAs. */
+  passphrase?: string | undefined;
+  /** stolen: someone else has the old CA's key. lost: this machine has neither the old CA nor a client certificate of it. */
+  loss?: 'stolen' | 'lost' | undefined;
+  now: number;
+}
+
+interface NewCa {
+  cas: Partial<Record<Anchor, CaPart>>;
+  keys?: RotationStep['keys'];
+  /** A client certificate of it; absent where somebody else signs by hand. */
+  client?: IssuedLeaf;
+}
+
+/** @throws WizardError `preflight` for a CA that cannot sign, `bad-input` for the present one, `state` without any */
+export async function createFirstStep(options: FirstPhaseOptions): Promise<RotationStep> {
+  const { profile, state, former, loss, now } = options;
+  assertKnown(options);
+  const { cas: next, ...rest } = await (hasOwnAuthority(profile) ? mintCas(options) : adoptCa(options));
+  const cas: Rotation['cas'] = {};
+  for (const anchor of ['client', 'peer'] as const) {
+    const to = next[anchor];
+    if (to) cas[anchor] = { from: getPresentCa(state.ca, anchor, profile), to };
+  }
+  const own = state.ca.client?.hasKey ? toOwnSource(profile.ca) : undefined;
+  // The key of an adopted cluster's CA may be lost.
+  const isKeyless = state.adopted !== undefined && former?.existing?.keyFile === undefined;
+  const signer = own ?? (former && !hasOwnAuthority({ ca: former }) && !isKeyless ? former : undefined);
+  // When a CA has expired, members refuse each other already.
+  const atOnce =
+    loss !== undefined ||
+    [state.ca.client, state.ca.peer].some(
+      (ca) => ca && getValidity(inspectCertificate(ca.certificatePem), now) === 'expired',
+    );
+  const rotation: Rotation = {
+    phase: atOnce ? 'removal' : 'trust',
+    since: now,
+    cas,
+    ...(signer && { signer }),
+    ...(atOnce && { atOnce }),
+  };
+  return { rotation, begins: true, ...rest };
+}
+
+const toOwnSource = (ca: Profile['ca']): Profile['ca'] => {
+  const { existing: _existing, vault: _vault, fingerprint: _fingerprint, ...rest } = ca;
+  return { ...rest, source: 'self-signed' };
+};
+
+async function mintCas({ profile, source, passphrase, now }: FirstPhaseOptions): Promise<NewCa> {
+  const { encryptKey } = await import('../../../pki/private-key.ts');
+  const anchors: Anchor[] = profile.ca.peers === 'same' ? ['client'] : ['client', 'peer'];
+  const minted = new Map<Anchor, CaMaterials>();
+  for (const anchor of anchors) {
+    // A name of its own, for readers and for programs that look for a CA by its name.
+    const commonName = `${getCaName(profile, anchor)} ${new Date(now).toISOString().slice(0, 16).replace('T', ' ')}`;
+    minted.set(anchor, await source.mint(anchor, { commonName, validityDays: getCaDays(profile) }));
+  }
+  const entries = [...minted];
+  return {
+    cas: Object.fromEntries(
+      entries.map(([anchor, { certificatePem, chainPem }]) => [
+        anchor,
+        { certificatePem, ...(chainPem && { chainPem }), keyFile: getNextKeyFile(anchor) },
+      ]),
+    ),
+    keys: Object.fromEntries(
+      entries.map(([anchor, { keyPem }]) => [
+        anchor,
+        passphrase === undefined ? keyPem : encryptKey(keyPem, passphrase),
+      ]),
+    ),
+    ...(await issueProbe(profile, minted.get('client'), now)),
+  };
+}
+
+const findClient = (profile: Profile): LeafSpec | undefined =>
+  listLeafSpecs(profile).find(({ host }) => host === undefined);
+
+async function issueProbe(profile: Profile, ca: CaMaterials | undefined, now: number): Promise<Pick<NewCa, 'client'>> {
+  const spec = findClient(profile);
+  if (spec === undefined || ca === undefined) return {};
+  const [{ openCa }, { issueLeaf }] = await Promise.all([import('../../../pki/ca.ts'), import('../../../pki/leaf.ts')]);
+  return { client: await issueLeaf(openCa(ca), spec, now) };
+}
+
+/** A CA whose key is elsewhere. It must be able to sign everything before anybody trusts it. */
+async function adoptCa({ profile, state, source }: FirstPhaseOptions): Promise<NewCa> {
+  const specs = listLeafSpecs(profile);
+  const { name, anchors, chainPem, findings, signs } = await source.inspect(specs);
+  const [stop] = findings.filter(({ severity }) => severity === 'stop');
+  if (stop) throw new WizardError('preflight', stop.what, { why: stop.why, next: stop.remedy });
+  const certificatePem = anchors.client;
+  if (certificatePem === undefined) throw new WizardError('bug', t`${name} has no certificate.`);
+  const present = state.ca.client?.certificatePem;
+  if (present && inspectCertificate(present).fingerprint === inspectCertificate(certificatePem).fingerprint)
+    throw new WizardError('bad-input', t`${profile.name} has this CA already: ${name}.`, {
+      why: t`The profile names it (ca), and members trust it.`,
+      next: [
+        t`To change to another one, name that in the profile, or let the wizard make one:`,
+        `etcd-wizard certs rotate-ca ${quote(profile.name)} --to self-signed`,
+      ],
+    });
+  const client = findClient(profile);
+  const issued = signs === 'now' && client ? await (await source.open()).issue([client]) : [];
+  return {
+    cas: { client: { certificatePem, ...(chainPem && { chainPem }) } },
+    ...(issued[0] && { client: issued[0] }),
+  };
+}
+
+/** @throws WizardError `state` on a machine that cannot reach the members, unless the user says that no other one can */
+function assertKnown({ profile: { name }, state, loss }: FirstPhaseOptions): void {
+  if (loss === 'lost' || (state.ca.client && Object.keys(state.clients).length > 0)) return;
+  throw new WizardError('state', t`${name} has no CA and no client certificate on this machine.`, {
+    why: t`The cluster does not exist yet, or it was made from another machine.`,
+    next: [
+      t`Go on there, or copy its folder ~/.local/state/etcd-wizard/${name} here.`,
+      t`Where no machine has it any more, the cluster gets a new CA with a pause:`,
+      `etcd-wizard certs rotate-ca ${quote(name)} --lost`,
+    ],
+  });
+}
+
+/** Separate CAs begin with the shared one, a shared one with both of the separate ones. */
+function getPresentCa({ client, peer }: ControllerState['ca'], anchor: Anchor, { ca: { peers } }: Profile): CaPart {
+  const own = anchor === 'peer' && peer ? peer : client;
+  if (own === undefined) return { certificatePem: '' };
+  const others = peers === 'same' && peer ? [peer.certificatePem] : [];
+  return {
+    certificatePem: joinPem([own.certificatePem, ...others]),
+    ...(own.chainPem && { chainPem: own.chainPem }),
+    ...(own.hasKey && { keyFile: getKeyFile(own === peer ? 'peer' : 'client') }),
+  };
+}

@@ -1,0 +1,144 @@
+/** Replaces the CA of a running cluster, one phase a run unless the user goes on. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import type { RunEnd } from '../../../frontends/run-types.ts';
+import type { RunContext } from '../../../plan/interaction.ts';
+import { describeDone } from '../../../plan/rotation-phases.ts';
+import { hasOwnAuthority } from '../../../profile/authority.ts';
+import { readProfile } from '../../../profile/read.ts';
+import { writeProfile } from '../../../profile/rewrite.ts';
+import type { ProfileFile } from '../../../profile/schema.ts';
+import { type LoadedProfile, openProfile } from '../../../profile/store.ts';
+import { askNewPassphrase } from '../../../runner/ask-new-passphrase.ts';
+import { type CaAccess, withCaSource } from '../../../runner/ca-source.ts';
+import type { AccessOptions } from '../../../runner/connect-options.ts';
+import type { ConvergeRequest } from '../../../runner/converge.ts';
+import { createOwnFileError } from '../../../runner/own-file-error.ts';
+import type { Converge, OperationRequest } from '../../../runner/run.ts';
+import { ClusterState } from '../../../state/cluster.ts';
+import type { FirstPhaseOptions } from './first-phase.ts';
+import { createPhase, getNextStep, type RotationStep } from './phases.ts';
+
+export interface NewCa {
+  /** Replaces the profile's section with the first phase. */
+  ca?: ProfileFile['ca'];
+  loss?: FirstPhaseOptions['loss'];
+}
+
+interface RotateOptions extends NewCa, AccessOptions {
+  /** To the next phase, whose plan is shown. */
+  goesOn?: boolean;
+}
+
+export const buildRequest = async (
+  io: CommandIo,
+  profile: LoadedProfile,
+  reference: string,
+  options: RotateOptions,
+): Promise<OperationRequest> => ({
+  profile,
+  profileName: reference,
+  around: (converge, run) => rotate(io, reference, options, converge, run),
+});
+
+/** Goes on with the present rotation, or begins one. @throws WizardError */
+export async function rotate(
+  io: CommandIo,
+  name: string,
+  { goesOn = true, ca, loss, ...access }: RotateOptions,
+  converge: Converge,
+  run: RunContext,
+): Promise<RunEnd> {
+  for (let done: RunEnd | undefined; ; ) {
+    const request = await preparePhase(io, name, { ca, loss }, { ...run, access });
+    const { outcome, summary } = await converge(request, run);
+    // What was done before stays done.
+    if (outcome === 'declined') return done ?? { outcome, summary };
+    const { rotation } = request.step;
+    done = {
+      outcome,
+      summary: [...summary, '', ...describeDone(request.profile.profile, rotation.phase, quote(name))],
+    };
+    if (!goesOn || rotation.phase === 'removal') return done;
+    run.emit({ type: 'note', text: done.summary.join('\n') });
+  }
+}
+
+const openState = (io: CommandIo, { profile }: LoadedProfile) => new ClusterState(io.paths.state, profile.name);
+
+/** The request of the next phase. The new CA exists in memory only. */
+export async function preparePhase(
+  io: CommandIo,
+  name: string,
+  { ca, loss }: NewCa,
+  by: CaAccess,
+): Promise<ConvergeRequest & { step: RotationStep }> {
+  const before = await openProfile(io, name);
+  const state = openState(io, before);
+  const current = await state.cas.rotation();
+  const command = `etcd-wizard certs rotate-ca ${quote(name)}${loss === undefined ? '' : ` --${loss}`}`;
+  if (current) {
+    const step = getNextStep(current, Date.now(), loss === 'stolen');
+    return { profile: before, profileName: name, step, operation: createPhase(step, command) };
+  }
+  const { profile } = ca
+    ? readProfile(writeProfile({ ...before.file, ca }), t`${before.profile.name} with this CA`)
+    : before;
+  if (ca && !before.stored)
+    throw createOwnFileError(before, [
+      t`Write this into it, then run the command again without --to:`,
+      `ca: ${JSON.stringify(ca)}`,
+    ]);
+  const known = await state.read();
+  const passphrase = hasOwnAuthority(profile) ? await readNewPassphrase(io, state, profile.name, by) : undefined;
+  const { createFirstStep } = await import('./first-phase.ts');
+  const step = await withCaSource(io, { profile, state: withoutCa(state), reference: name }, by, (source) =>
+    createFirstStep({
+      profile,
+      // An interrupted run may have written the new one already; then nothing says how the old one signs.
+      former: ca && !isDeepStrictEqual(ca, before.file.ca) ? before.profile.ca : undefined,
+      state: known,
+      source,
+      passphrase,
+      loss,
+      now: Date.now(),
+    }),
+  );
+  return {
+    profile: { ...before, profile },
+    profileName: name,
+    step,
+    operation: createPhase(step, command),
+    ...(ca && { edit: { apply: (file: ProfileFile) => ({ ...file, ca }), when: 'planned' } }),
+  };
+}
+
+/** The new CA must not be taken for a renewed or replaced old one. */
+function withoutCa(state: ClusterState): ClusterState {
+  return Object.assign(Object.create(state) as ClusterState, {
+    read: async () => ({ ...(await state.read()), ca: {} }),
+  });
+}
+
+/** The new key gets a passphrase where the old one has one. */
+async function readNewPassphrase(
+  io: CommandIo,
+  state: ClusterState,
+  cluster: string,
+  { interaction }: CaAccess,
+): Promise<string | undefined> {
+  const { isEncryptedKey } = await import('../../../pki/private-key.ts');
+  const key = await state.cas.key('client');
+  if (key === undefined || !isEncryptedKey(key)) return undefined;
+  // The old key's own passphrase may go on, however short it is.
+  if (io.secrets.caPassphrase) return io.secrets.caPassphrase;
+  const passphrase = await askNewPassphrase(interaction, cluster, t`New passphrase for the new CA’s key`);
+  if (passphrase !== undefined) return passphrase;
+  throw new WizardError('no-terminal', t`A passphrase for the new CA’s key is needed: the old one has one.`, {
+    next: [t`Give it with --ca-passphrase-file FILE.`],
+  });
+}

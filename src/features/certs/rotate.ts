@@ -1,0 +1,41 @@
+/** The command `certs rotate-ca`. */
+import { quote } from '../../base/quote.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { createInteraction } from '../../frontends/run.ts';
+import { openProfile } from '../../profile/store.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import { loadSecretFiles } from '../../runner/converge.ts';
+import { planRequest, runRequest } from '../../runner/run.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { buildRequest, type NewCa, preparePhase } from './rotate-ca/run.ts';
+
+export interface RotateOptions extends AccessOptions {
+  /** Answers to the wizard's questions about the new CA; empty: it is what the profile's `ca` section says. */
+  given?: Readonly<Record<string, string>>;
+  stolen?: boolean;
+  lost?: boolean;
+  allPhases?: boolean;
+  dryRun?: boolean;
+}
+
+/** @returns 0, with `--dry-run` as `plan` */
+export async function rotateCa(given: CommandIo, name: string, options: RotateOptions): Promise<number> {
+  const io = await loadSecretFiles(given, options);
+  const loaded = await openProfile(io, name);
+  const wanted: NewCa = { loss: options.stolen ? 'stolen' : options.lost ? 'lost' : undefined };
+  const { given: answers = {} } = options;
+  if (Object.keys(answers).length > 0) {
+    const { askNewCa, assertSameCa } = await import('./new-ca.ts');
+    const isOn = (await new ClusterState(io.paths.state, loaded.profile.name).cas.rotation()) !== undefined;
+    // Asked before the screen of the run opens, and only once for all phases.
+    if (isOn) assertSameCa(loaded, quote(name), answers);
+    else wanted.ca = await askNewCa(io, loaded.file, answers);
+  }
+  if (options.dryRun) {
+    const access = { interaction: await createInteraction(io), signal: io.signal, access: options };
+    return planRequest(io, await preparePhase(io, name, wanted, access), options);
+  }
+  // In a terminal the plan of each phase asks whether to go on.
+  const goesOn = options.allPhases === true || (io.interactive && !io.flags.yes && !io.flags.json);
+  return runRequest(io, await buildRequest(io, loaded, name, { ...options, ...wanted, goesOn }), options);
+}

@@ -1,0 +1,143 @@
+/** `certs export` and `certs renew`. */
+
+import { join, resolve } from 'node:path';
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { listMembers } from '../../etcd/members.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { renderEtcdctlCommand } from '../../handoff/etcdctl.ts';
+import { inspectCertificate } from '../../pki/certificate.ts';
+import { openProfile } from '../../profile/store.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { readIfExists, writeAtomic } from '../../state/files.ts';
+import { readLastPack } from '../../state/last-pack.ts';
+import { readSecretFile } from '../../state/secret-file.ts';
+import type { TextfileOptions } from './textfile.ts';
+
+export interface ExportOptions {
+  client: string;
+  out: string;
+  p12?: boolean;
+  p12PasswordFile?: string;
+  force?: boolean;
+}
+
+/** The written files, or the first existing file with other content, which was left unchanged. */
+export type ExportResult = { files: string[]; testCommand: string; warning?: string } | { existing: string };
+
+/** Writes `ca.pem`, `NAME.pem`, `NAME-key.pem` (0600) and, when wanted, `NAME.p12` (0600). @returns 0 */
+export async function exportClient(io: CommandIo, name: string, options: ExportOptions): Promise<number> {
+  const exported = await writeBundle(io, name, options);
+  if ('existing' in exported)
+    throw new WizardError('bad-input', t`${exported.existing} is there already, with other content.`, {
+      next: [t`Choose another folder, or replace it with --force.`],
+    });
+  const { files, testCommand, warning } = exported;
+  if (warning) io.err(warning);
+  if (io.flags.json) io.out(formatJsonLine({ client: options.client, files }));
+  else {
+    for (const file of files) io.out(file);
+    io.err(t`Try it:\n${testCommand}`);
+  }
+  return EXIT.ok;
+}
+
+/** @throws WizardError `bad-input` for a client that is not in the profile, `state` if its certificate is not on this machine */
+export async function writeBundle(io: CommandIo, name: string, options: ExportOptions): Promise<ExportResult> {
+  const { profile } = await openProfile(io, name);
+  const client = profile.certificates.clients.find(({ commonName }) => commonName === options.client);
+  if (!client) {
+    throw new WizardError('bad-input', t`${profile.name} has no client "${options.client}".`, {
+      why: t`Its clients are: ${profile.certificates.clients.map(({ commonName }) => commonName).join(', ') || t`none`}.`,
+      next: [t`Add it under certificates.clients in the profile and run:`, `etcd-wizard replay ${quote(name)}`],
+    });
+  }
+  const state = new ClusterState(io.paths.state, profile.name);
+  const bundle = await state.clients.read(client.commonName);
+  if (!bundle) {
+    throw new WizardError('state', t`The certificate of "${client.commonName}" is not on this machine.`, {
+      why: t`It is made by a replay, on the machine that runs it.`,
+      next: [`etcd-wizard replay ${quote(name)}`],
+    });
+  }
+  const { caPem, certPem, keyPem } = bundle;
+  const { resolved, provedAt = 0 } = await state.read();
+  const { serial } = inspectCertificate(certPem);
+  if (resolved?.revoked?.some((each) => each.serial === serial))
+    throw new WizardError('state', t`The certificate of "${client.commonName}" is revoked.`, {
+      next: [t`To issue a new one:`, `etcd-wizard replay ${quote(name)}`],
+    });
+  const pack = await readLastPack(state);
+  const warning =
+    pack?.isImported && provedAt < pack.at
+      ? t`This certificate comes from an imported pack and may have been revoked since. To check: etcd-wizard plan ${quote(name)}`
+      : undefined;
+  const at = (file: string) => join(resolve(options.out), file);
+  const paths = { ca: at('ca.pem'), cert: at(`${client.commonName}.pem`), key: at(`${client.commonName}-key.pem`) };
+  const files: { path: string; mode: number; content?: string | Buffer }[] = [
+    { path: paths.ca, mode: 0o644, content: caPem },
+    { path: paths.cert, mode: 0o644, content: certPem },
+    { path: paths.key, mode: 0o600, content: keyPem },
+  ];
+  const p12 = { path: at(`${client.commonName}.p12`), mode: 0o600, content: undefined as Buffer | undefined };
+  if (options.p12 || options.p12PasswordFile !== undefined) files.push(p12);
+  // A .p12 differs each time it is written, so any existing one counts.
+  for (const { path, content } of options.force ? [] : files) {
+    const before = await readIfExists(path);
+    if (before !== undefined && before !== content) return { existing: path };
+  }
+  if (files.includes(p12)) {
+    const { writePkcs12 } = await import('../../pki/pkcs12-writer.ts');
+    const { p12PasswordFile: file } = options;
+    const passphrase = file ? await readSecretFile(file) : await promptPassword(io);
+    p12.content = writePkcs12({ certificatePem: certPem, keyPem, caPem, name: client.commonName, passphrase });
+  }
+  for (const { path, content = '', mode } of files) await writeAtomic(path, content, mode);
+  await state.clientLog.add(certPem, resolve(options.out));
+  const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
+  const testCommand = `${renderEtcdctlCommand({ endpoints }, paths)} endpoint health`;
+  return { files: files.map(({ path }) => path), testCommand, ...(warning && { warning }) };
+}
+
+export interface RenewOptions extends TextfileOptions {
+  all?: boolean;
+  dryRun?: boolean;
+  due?: boolean;
+  timer?: boolean;
+  remove?: boolean;
+}
+
+/** Renews due certificates, or all, one member at a time. @returns 0, or as `plan` for a dry run */
+export async function renewCertificates(
+  io: CommandIo,
+  name: string,
+  { all = false, due = false, timer = false, remove = false, ...options }: RenewOptions,
+): Promise<number> {
+  if ([all || options.dryRun === true, due, timer].filter(Boolean).length > 1 || (remove && !timer))
+    throw new WizardError('usage', t`--due and --timer stand alone; --remove belongs to --timer.`, {
+      next: [t`See how they are used:`, 'etcd-wizard certs renew --help'],
+    });
+  if (timer) return (await import('./timer.ts')).setUpTimer(io, name, { ...options, remove });
+  if (due) return (await import('./unattended.ts')).renewUnattended(io, name, options);
+  const { runOperation } = await import('../operations.ts');
+  const code = await runOperation(io, 'replay', name, { ...options, renew: all ? 'all' : 'due' });
+  if (!options.dryRun) await (await import('./textfile.ts')).updateTextfile(io, name, options);
+  return code;
+}
+
+async function promptPassword(io: CommandIo): Promise<string> {
+  const { createInteraction } = await import('../../frontends/run.ts');
+  const password = await (await createInteraction(io)).secret({
+    id: 'p12',
+    kind: 'p12-password',
+    prompt: t`A password for the .p12 file`,
+    retry: false,
+  });
+  if (!password)
+    throw new WizardError('no-terminal', t`The .p12 file needs a password.`, {
+      next: [t`Give it with --p12-password-file FILE.`],
+    });
+  return password;
+}

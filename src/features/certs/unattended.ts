@@ -1,0 +1,87 @@
+/** `certs renew --due`: for cron and timers. Never prompts, and is silent if nothing is due. */
+
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { formatCount, formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { openLogFile } from '../../frontends/log-file.ts';
+import { createInteraction } from '../../frontends/run.ts';
+import type { Emit } from '../../plan/events.ts';
+import type { ExpiryRow } from '../../plan/expiry-table.ts';
+import type { Plan } from '../../plan/types.ts';
+import { openProfile } from '../../profile/store.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import { convergeOverSsh, loadSecretFiles } from '../../runner/converge.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { readCertificateTable } from './list.ts';
+import { createRenewal } from './renew/operation.ts';
+import { type TextfileOptions, updateTextfile } from './textfile.ts';
+
+/** Days before the end of a CA from which on each run fails: only its replacement helps then. */
+const CA_DAYS = 30;
+
+/** @returns 0, also if nothing was due. @throws WizardError that says why a renewal failed, or what it needs */
+export async function renewUnattended(given: CommandIo, name: string, access: TextfileOptions): Promise<number> {
+  const flags = { ...given.flags, yes: true };
+  const io = await loadSecretFiles({ ...given, interactive: false, flags }, access);
+  const profile = await openProfile(io, name);
+  const cluster = profile.profile.name;
+  const { rows } = await readCertificateTable(io, profile.profile);
+  const { bootstrappedAt } = await new ClusterState(io.paths.state, cluster).read();
+  const leaves = rows.filter((row) => !isCa(row));
+  // The timer may be older than the cluster.
+  const isNew = bootstrappedAt === undefined && leaves.every(({ state }) => state === 'missing');
+  // The records of this machine decide whether the hosts are contacted at all. They may be off while nothing is due.
+  const plan = isNew || leaves.every(({ state }) => state === 'fine') ? undefined : await renewDue(io, name, access);
+  const renewed = plan === undefined ? [] : listRenewed(plan);
+  if (io.flags.json) io.out(formatJsonLine({ renewed }));
+  else if (renewed.length > 0) io.out(t`${cluster}: renewed the certificates of ${formatList(renewed)}.`);
+  await updateTextfile(io, name, access);
+  assertCaLasts(rows, cluster, quote(name));
+  return EXIT.ok;
+}
+
+const isCa = ({ certificate }: ExpiryRow): boolean => certificate.endsWith('CA');
+
+/** @returns the plan that was applied; undefined if nothing is due on the hosts either */
+async function renewDue(io: CommandIo, name: string, access: AccessOptions): Promise<Plan | undefined> {
+  const log = openLogFile(io);
+  const emit: Emit = (event) => log?.event(event);
+  const interaction = await createInteraction(io);
+  const converge = async (dryRun: boolean) => {
+    const operation = createRenewal(name, 'due');
+    const request = { profile: await openProfile(io, name), profileName: name, operation, dryRun };
+    return (await convergeOverSsh(io, request, access, { interaction, emit, signal: io.signal })).plan;
+  };
+  // Without changes a run would end with a verification of the cluster, which is the task of `health`.
+  const { actions, waiting } = await converge(true);
+  return actions.length > 0 || waiting ? converge(false) : undefined;
+}
+
+/** Members, and clients as "the client root". */
+const listRenewed = ({ actions }: Plan): string[] =>
+  actions.flatMap((action) =>
+    action.kind === 'files'
+      ? [action.host]
+      : action.kind === 'issue-client' || action.kind === 'import-client'
+        ? [t`the client ${action.leaf.commonName}`]
+        : [],
+  );
+
+function assertCaLasts(rows: readonly ExpiryRow[], cluster: string, profileArg: string): void {
+  const [first] = rows
+    .filter((row) => isCa(row) && row.daysLeft !== undefined && row.daysLeft <= CA_DAYS)
+    .toSorted((a, b) => (a.daysLeft ?? 0) - (b.daysLeft ?? 0));
+  if (first?.daysLeft === undefined) return;
+  const { certificate, daysLeft } = first;
+  throw new WizardError(
+    'pki',
+    t`The ${certificate} of ${cluster} ${daysLeft < 0 ? t`has expired` : t`expires in ${formatCount(daysLeft, 'day')}`}.`,
+    {
+      why: t`All its certificates end with it, and a renewal cannot change that.`,
+      next: [t`Replace the CA:`, `etcd-wizard certs rotate-ca ${profileArg}`],
+    },
+  );
+}

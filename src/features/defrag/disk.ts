@@ -1,0 +1,56 @@
+/** A defragmentation writes a second database beside the first. On a full disk it fails, and older releases then crash. */
+import { formatBytes, formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import type { MemberHealth } from '../../health/types.ts';
+import FREE_SPACE from '../../hosts/scripts/free-space.sh';
+import type { Transport } from '../../hosts/transport.ts';
+import { type Findings, note, stop, warn } from '../../plan/finding.ts';
+
+/** For the next segment of the write-ahead log, which etcd allocates at once. */
+const RESERVE_BYTES = 64 * 2 ** 20;
+
+export const getNeededBytes = ({ sample }: MemberHealth): number =>
+  (sample.dbInUseBytes || (sample.dbBytes ?? 0)) + RESERVE_BYTES;
+
+/** @returns bytes; undefined if the host does not say @throws WizardError */
+export async function readFreeBytes(transport: Transport, dataDir: string, signal: AbortSignal) {
+  const ask = (privileged: boolean) =>
+    transport.exec(FREE_SPACE, { args: [dataDir], privileged, signal, label: t`check free disk space` });
+  // Root is only needed for a data directory that is a link or a mount of its own in a closed folder.
+  const { code, stdout } = await ask(true).catch(() => ask(false));
+  const kilobytes = /^\d+$/.exec(stdout.toString().trim())?.[0];
+  return code === 0 && kilobytes !== undefined ? Number(kilobytes) * 1024 : undefined;
+}
+
+export const describeShortage = (member: MemberHealth, freeBytes: number) => ({
+  what: t`${member.name} has ${formatBytes(freeBytes)} of free disk space, and defragmenting it needs ${formatBytes(getNeededBytes(member))}.`,
+  why: t`etcd writes a new database beside the old one. If the disk fills up, the member can crash.`,
+  remedy: [t`Free up space on the disk that holds its data directory, or delete keys that are not needed.`],
+});
+
+/**
+ * @param freeBytes by member, where known
+ * @param mayShrink the need is known only after the compaction, so it is checked again then
+ */
+export function checkDiskSpace(
+  members: readonly MemberHealth[],
+  freeBytes: ReadonlyMap<string, number | undefined>,
+  mayShrink: boolean,
+): Findings {
+  const unknown = members.filter(({ name }) => freeBytes.get(name) === undefined);
+  return [
+    members.map((member) => {
+      const free = freeBytes.get(member.name);
+      if (free === undefined || free >= getNeededBytes(member)) return undefined;
+      const shortage = describeShortage(member, free);
+      if (!mayShrink) return stop('disk-space', [member], shortage);
+      const why = t`It may need less after the compaction. The space is checked again then, and the run stops if it is still too little.`;
+      return warn('disk-space', [member], { ...shortage, why });
+    }),
+    unknown.length > 0 &&
+      note('disk-space-unknown', unknown, {
+        what: t`Free disk space was not checked on ${formatList(unknown)}: that takes a profile and SSH access.`,
+        why: t`Make sure that up to ${formatBytes(Math.max(...unknown.map(getNeededBytes)))} is free in each data directory. If the disk fills up, the member can crash.`,
+      }),
+  ];
+}

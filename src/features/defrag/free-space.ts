@@ -1,0 +1,311 @@
+/**
+ * Brings a full or swollen database back while clients go on. Every step may be cut off: the next run begins anew with what it finds.
+ */
+import { WizardError, withResumeCommand } from '../../base/errors.ts';
+import { formatBytes } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { pause } from '../../base/parallel.ts';
+import { performAction } from '../../engine/perform.ts';
+import { findKnownFaults } from '../../etcd/known-faults.ts';
+import { changeCluster, transferLeadership, UnknownOutcomeError } from '../../health/change.ts';
+import type { EndpointClient } from '../../health/endpoint.ts';
+import { EndpointError } from '../../health/failure.ts';
+import type { ClusterHealth, MemberHealth } from '../../health/types.ts';
+import { askWithQuorum, type ClusterTarget, sampleCluster, waitForQuorum } from '../../health/wait.ts';
+import type { Emit } from '../../plan/events.ts';
+import type { Interaction } from '../../plan/interaction.ts';
+import type { Action, Plan } from '../../plan/types.ts';
+import { describeShortage, getNeededBytes } from './disk.ts';
+import { chooseRevision, hasNoSpace, mayPay, planSpace, type SpaceInput } from './plan.ts';
+
+export interface SpaceTarget extends ClusterTarget {
+  /** The cluster's name, or its first endpoint. */
+  cluster: string;
+  /** This command, and others for the same cluster. */
+  commands: SpaceInput['commands'] & { again: string };
+  /** Of a member's data directory; undefined if its host cannot be asked. */
+  readFreeBytes?(member: string): Promise<number | undefined>;
+}
+
+export interface SpaceRun {
+  interaction: Pick<Interaction, 'acceptPlan'>;
+  emit: Emit;
+  signal: AbortSignal;
+}
+
+export interface SpaceResult {
+  outcome: 'healthy' | 'nothing-to-do' | 'declined';
+  summary: string[];
+}
+
+/** An election, after a leader has handed over, ends within seconds. */
+const ELECTION_MS = 5000;
+const LEASE_SECONDS = 5;
+/** After a defragmentation a member applies what was written meanwhile. */
+const RETURN_MS = 10 * 60_000;
+
+/** No member has this id: etcd derives ids from a hash. */
+const NO_MEMBER = '1';
+/** etcd commits its database every 100 ms. */
+const COMMIT_MS = 300;
+
+const isDefragmentation = ({ id }: Action): boolean => id.startsWith('defragment:');
+
+/** @throws WizardError `quorum` without any member that answers */
+export async function readSpacePlan(
+  target: SpaceTarget,
+  { emit, signal }: Pick<SpaceRun, 'emit' | 'signal'>,
+): Promise<{ plan: Plan; revision: number }> {
+  // During an election no member takes part.
+  const health = await waitForQuorum(target, { emit, signal, timeoutMs: ELECTION_MS }).catch((thrown: unknown) => {
+    if (signal.aborted) throw thrown;
+    return sampleCluster(target);
+  });
+  try {
+    const { input, revision, isCompacted } = await askWithQuorum(target, async (client) => {
+      const input = { ...target, health, revision: await client.revision() };
+      const revision = chooseRevision(input);
+      return { input, revision, isCompacted: await client.isCompacted(revision) };
+    });
+    // Hosts are only contacted if there is something to defragment.
+    const draft = planSpace(input, isCompacted);
+    const hosts = draft.actions.filter(isDefragmentation).map(({ host }) => host);
+    if (hosts.length === 0) return { plan: draft, revision };
+    const free = await Promise.all(hosts.map(async (host) => [host, await target.readFreeBytes?.(host)] as const));
+    return { plan: planSpace({ ...input, freeBytes: new Map(free) }, isCompacted), revision };
+  } catch (thrown) {
+    if (!(thrown instanceof EndpointError)) throw thrown;
+    throw new WizardError('quorum', t`${target.cluster} has no quorum: ${health.quorum}.`, {
+      why: t`Only members that agree can free space. ${thrown.message}.`,
+      next: [target.commands.health],
+      cause: thrown,
+    });
+  }
+}
+
+export const describeNothing = ({ cluster }: SpaceTarget): string =>
+  t`No member of ${cluster} would get much space back.`;
+
+/** @throws WizardError `preflight` if a finding stops the plan, `quorum`, `interrupted` */
+export async function freeSpace(target: SpaceTarget, run: SpaceRun): Promise<SpaceResult> {
+  const { emit, signal, interaction } = run;
+  const { plan, revision } = await readSpacePlan(target, run);
+  const obstacle = plan.findings.find(({ severity }) => severity === 'stop');
+  if (plan.actions.length === 0 && obstacle === undefined)
+    return { outcome: 'nothing-to-do', summary: [describeNothing(target)] };
+  emit({ type: 'plan', plan });
+  if (obstacle)
+    throw new WizardError('preflight', obstacle.what, {
+      why: obstacle.why,
+      next: [...obstacle.remedy, t`Then run this again:`, target.commands.again],
+    });
+  if (!(await interaction.acceptPlan(plan, false))) return { outcome: 'declined', summary: [t`Nothing was changed.`] };
+  const before = await sampleCluster(target);
+  const work = new SpaceWork(target, run, revision);
+  try {
+    await work.carryOut(plan);
+  } catch (thrown) {
+    if (!signal.aborted) throw withResumeCommand(thrown, target.commands.again);
+    throw new WizardError('interrupted', t`Interrupted. What was done stays.`, {
+      why: t`A defragmentation that has begun goes on in its member, which answers again when that is over.`,
+      next: [t`To go on from there:`, target.commands.again],
+      cause: thrown,
+    });
+  }
+  return { outcome: 'healthy', summary: describeGain(before, await sampleCluster(target)) };
+}
+
+class SpaceWork {
+  readonly #target: SpaceTarget;
+  readonly #run: SpaceRun;
+  readonly #revision: number;
+
+  constructor(target: SpaceTarget, run: SpaceRun, revision: number) {
+    this.#target = target;
+    this.#run = run;
+    this.#revision = revision;
+  }
+
+  async carryOut({ actions }: Plan): Promise<void> {
+    const [compaction] = actions.filter(({ id }) => id === 'compact');
+    if (compaction)
+      await performAction(compaction, this.#run, () =>
+        this.#change(compaction.host, (client) => this.#compact(client)),
+      );
+    const waiting = actions.filter(isDefragmentation);
+    while (waiting.length > 0) {
+      const { leader } = await this.#awaitMembers(ELECTION_MS);
+      // Leadership may move while this runs.
+      const next = waiting.find(({ host }) => host !== leader) ?? waiting[0];
+      if (next === undefined) break;
+      waiting.splice(waiting.indexOf(next), 1);
+      await this.#defragment(next);
+    }
+    const [disarm] = actions.filter(({ id }) => id === 'disarm');
+    if (disarm) await performAction(disarm, this.#run, () => this.#clearAlarm(disarm));
+  }
+
+  async #defragment(action: Action): Promise<void> {
+    const { emit } = this.#run;
+    const { host } = action;
+    await performAction(action, this.#run, async () => {
+      // Each member deletes former values in its own time.
+      await this.#change(host, (client) => this.#compact(client));
+      const health = await this.#awaitMembers(ELECTION_MS);
+      const member = health.members.find(({ name }) => name === host);
+      if (member === undefined || !mayPay(health, member)) return t`too little would become free`;
+      await this.#assertDiskSpace(member, health);
+      if (health.leader === host) await this.#handOver(member, health);
+      await this.#awaitMembers(ELECTION_MS);
+      await this.#rewrite(member);
+      const after = (await this.#awaitMembers(RETURN_MS)).members.find(({ name }) => name === host);
+      const bytes = { before: member.sample.dbBytes ?? 0, after: after?.sample.dbBytes ?? 0 };
+      emit({ type: 'defragmented', host, ...bytes });
+      return undefined;
+    });
+  }
+
+  /** @throws WizardError `remote` */
+  async #assertDiskSpace(member: MemberHealth, health: ClusterHealth): Promise<void> {
+    const free = await this.#target.readFreeBytes?.(member.name);
+    if (free === undefined || free >= getNeededBytes(member)) return;
+    const recounted = hasNoSpace(health) ? await this.#recount(member) : member;
+    if (free >= getNeededBytes(recounted)) return;
+    const { what, why, remedy } = describeShortage(recounted, free);
+    const next = [...remedy, t`Then run this again:`, this.#target.commands.again];
+    throw new WizardError('remote', what, { host: member.name, partial: true, why, next });
+  }
+
+  /**
+   * etcd 3.4 counts compacted pages as free only two commits later, and a full database takes no writes. Alarms are stored in it, too, so
+   * a second NOSPACE that is raised and cleared has that effect and no other.
+   */
+  async #recount(member: MemberHealth): Promise<MemberHealth> {
+    await this.#change(member.name, async (client) => {
+      await client.raiseNoSpace(NO_MEMBER);
+      await pause(COMMIT_MS);
+      await client.clearNoSpace(NO_MEMBER);
+      await pause(COMMIT_MS);
+    });
+    const { members } = await this.#awaitMembers(ELECTION_MS);
+    return members.find(({ name }) => name === member.name) ?? member;
+  }
+
+  /** A member whose answer was lost carries on, and serves again when it is done. Its size then shows the result. */
+  async #rewrite(member: MemberHealth): Promise<void> {
+    const {
+      name,
+      sample: { dbBytes: before = 0 },
+    } = member;
+    let sent = 0;
+    const rewrite = async (client: EndpointClient) => {
+      if (sent > 0 && (await client.status()).dbBytes < before) return;
+      // The defragmentation itself may be what ends the member, for lack of memory for example.
+      if (sent === 2) throw new EndpointError('etcd', 'etcd', t`the defragmentation was cut off twice`);
+      sent += 1;
+      await client.defragment();
+    };
+    await this.#change(name, rewrite, RETURN_MS).catch((thrown: unknown) => {
+      throw /no space left|quota exceeded/i.test(String(thrown)) ? this.#createDiskError(member, thrown) : thrown;
+    });
+  }
+
+  #createDiskError(member: MemberHealth, cause: unknown): WizardError {
+    const { name, sample } = member;
+    const mayCrash = findKnownFaults(sample.version ?? '').some(({ id }) => id === 'failed-defragmentation');
+    const restart = t`Restart etcd on ${name} now: this release crashes at the next write. The restart also deletes the temporary file (member/snap/db.tmp.*).`;
+    return new WizardError('remote', t`${name} ran out of disk space while defragmenting. Its data is unchanged.`, {
+      host: name,
+      partial: true,
+      next: [
+        ...(mayCrash ? [restart] : []),
+        t`Make sure that ${formatBytes(getNeededBytes(member))} is free in its data directory, and only then run this again:`,
+        this.#target.commands.again,
+      ],
+      cause,
+    });
+  }
+
+  /** Leases are renewed by the leader only: those of Patroni would end while it does not answer. */
+  async #handOver({ sample: { memberId: from } }: MemberHealth, { members }: ClusterHealth): Promise<void> {
+    const to = members.find(({ role }) => role === 'follower')?.sample.memberId;
+    if (from && to) await transferLeadership(this.#target, { from, to }, this.#run.signal);
+  }
+
+  async #clearAlarm({ host }: Action): Promise<undefined> {
+    const { members } = await this.#awaitMembers(ELECTION_MS);
+    await this.#change(host, async (client) => {
+      for (const { memberId, kind } of await client.alarms())
+        if (kind === 'NOSPACE') await client.clearNoSpace(memberId);
+    });
+    // Each member checks its own database, and raises the alarm again if that is full. A lease needs space, too.
+    for (const { name } of members.filter(({ role }) => role !== 'learner'))
+      await this.#change(name, async (client) => client.revokeLease(await client.grantLease(LEASE_SECONDS))).catch(
+        (thrown: unknown) => {
+          throw /space exceeded/.test(String(thrown)) ? this.#createFullError(name) : thrown;
+        },
+      );
+    return undefined;
+  }
+
+  #createFullError(host: string): WizardError {
+    const { usage, again } = this.#target.commands;
+    return new WizardError('remote', t`The database of ${host} is still full: its keys alone fill it.`, {
+      partial: true,
+      why: t`Former values are deleted and unused space is given back.`,
+      next: [
+        t`See which keys take the space, and delete what is not needed:`,
+        usage,
+        t`Or let the database grow: raise quota-backend-bytes (8 GiB at most is advised) and restart the members. Then run this again:`,
+        again,
+      ],
+    });
+  }
+
+  async #compact(client: EndpointClient): Promise<undefined> {
+    if (this.#revision > 0) await client.compact(this.#revision);
+    return undefined;
+  }
+
+  /** Every member has to take part before another one is taken away, and after it came back. */
+  #awaitMembers(timeoutMs: number): Promise<ClusterHealth> {
+    const { emit, signal } = this.#run;
+    return waitForQuorum(this.#target, { emit, signal, timeoutMs });
+  }
+
+  /** Makes a change through one member. @throws WizardError `remote` */
+  async #change<T>(name: string, attempt: (client: EndpointClient) => Promise<T>, retryMs?: number): Promise<T> {
+    const { emit, signal } = this.#run;
+    const { members, commands } = this.#target;
+    const target = { ...this.#target, members: members.filter((each) => each.name === name) };
+    const onRetry = (reason: string) => emit({ type: 'waiting', host: name, reason });
+    try {
+      return await changeCluster(target, attempt, { signal, retryMs, onRetry });
+    } catch (thrown) {
+      if (!(thrown instanceof EndpointError)) throw thrown;
+      const what =
+        thrown instanceof UnknownOutcomeError
+          ? t`${name} did not confirm the change: ${thrown.message}.`
+          : t`${name} did not do it: ${thrown.message}.`;
+      throw new WizardError('remote', what, {
+        host: name,
+        partial: true,
+        next: [t`See how the cluster is, then run this again:`, commands.health, commands.again],
+        cause: thrown,
+      });
+    }
+  }
+}
+
+function describeGain(before: ClusterHealth, after: ClusterHealth): string[] {
+  const hasAlarm = ({ members }: ClusterHealth) => members.some(({ sample }) => sample.alarms.length > 0);
+  return [
+    ...after.members.map(({ name, sample: { dbBytes: bytes = 0 } }) => {
+      const { dbBytes: earlier = 0 } = before.members.find((each) => each.name === name)?.sample ?? {};
+      return bytes < earlier
+        ? t`${name}: ${formatBytes(earlier)} before, ${formatBytes(bytes)} now.`
+        : t`${name}: ${formatBytes(bytes)}, as before.`;
+    }),
+    ...(hasAlarm(before) && !hasAlarm(after) ? [t`etcd takes writes again.`] : []),
+  ];
+}

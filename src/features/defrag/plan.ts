@@ -1,0 +1,180 @@
+/** What brings a full or swollen database back: compact, defragment one member after another, clear the alarm. Pure. */
+import { cleanLine } from '../../base/clean.ts';
+import { formatBytes, formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quoteAll } from '../../base/quote.ts';
+import { findKnownFaults } from '../../etcd/known-faults.ts';
+import { isWorthDefragmenting } from '../../health/database-size.ts';
+import type { ClusterHealth, MemberHealth } from '../../health/types.ts';
+import { listWaitReasons } from '../../health/wait.ts';
+import { planAction } from '../../plan/action.ts';
+import { type Findings, flattenFindings, stop, warn } from '../../plan/finding.ts';
+import type { Plan } from '../../plan/types.ts';
+import { checkDiskSpace } from './disk.ts';
+
+/**
+ * Changes whose former values stay. Kubernetes' API servers continue watches and long lists at a revision of some minutes ago; without
+ * it they read everything anew, all at once.
+ */
+const KEPT_CHANGES = 10_000;
+
+export interface SpaceInput {
+  /** The cluster's name, or its first endpoint. */
+  cluster: string;
+  health: ClusterHealth;
+  /** The present revision. */
+  revision: number;
+  /** In the data directories, by member. Absent: the hosts have not been asked yet. */
+  freeBytes?: ReadonlyMap<string, number | undefined>;
+  /** Looks at the cluster again, and at what fills it. */
+  commands: { health: string; usage: string };
+}
+
+export const hasNoSpace = ({ members }: ClusterHealth): boolean =>
+  members.some(({ sample }) => sample.alarms.includes('NOSPACE'));
+
+/**
+ * In a full database all former values go: nothing was written since, so that no watch is behind.
+ * @returns 0 if there are not enough changes
+ */
+export const chooseRevision = ({ health, revision }: Pick<SpaceInput, 'health' | 'revision'>): number =>
+  hasNoSpace(health) ? revision : Math.max(0, revision - KEPT_CHANGES);
+
+/**
+ * Whether a member gets enough back for the time during which it does not answer.
+ * @param compacts former values will be deleted, which may make all of the database unused
+ */
+export function mayPay(health: ClusterHealth, { sample, quotaBytes }: MemberHealth, compacts = false): boolean {
+  const { dbBytes = 0, dbInUseBytes = 0 } = sample;
+  // Without writes etcd does not count what a compaction has set free. An interrupted run may have defragmented some members.
+  if (hasNoSpace(health))
+    return dbBytes >= 0.8 * (quotaBytes ?? Math.max(...health.members.map((each) => each.sample.dbBytes ?? 0)));
+  return isWorthDefragmenting({ dbBytes, dbInUseBytes: compacts ? 0 : dbInUseBytes }, quotaBytes);
+}
+
+/** @param isCompacted former values up to the chosen revision are deleted already */
+export function planSpace(input: SpaceInput, isCompacted: boolean): Plan {
+  const { cluster, health } = input;
+  const isFull = hasNoSpace(health);
+  const chosen = chooseRevision(input);
+  const compacts = !isCompacted && chosen > 0;
+  // The leader last: it hands its office over first, which costs an election if that fails.
+  // A learner still copies the data.
+  const members = health.members
+    .filter(({ role }) => role !== 'learner')
+    .sort((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
+  const swollen = members.filter((member) => mayPay(health, member, compacts));
+  const base = {
+    cluster,
+    state: 'running' as const,
+    resolved: {
+      token: '',
+      versions: Object.fromEntries(members.map(({ name, sample }) => [name, sample.version ?? ''])),
+    },
+  };
+  if (swollen.length === 0 && !isFull) return { ...base, findings: [], actions: [] };
+  const findings = flattenFindings([
+    findObstacles(input),
+    input.freeBytes && checkDiskSpace(swollen, input.freeBytes, compacts || isFull),
+    warnOfFaults(swollen),
+    warnOfOutage(health, swollen),
+  ]);
+  if (findings.some(({ severity }) => severity === 'stop')) return { ...base, findings, actions: [] };
+  const place = health.leader ?? members[0]?.name ?? '';
+  return {
+    ...base,
+    findings,
+    actions: [
+      ...(compacts
+        ? planAction('mend', place, {
+            id: 'compact',
+            title: isFull
+              ? t`delete all former values of keys`
+              : t`delete former values of keys, except those of the last ${KEPT_CHANGES} changes`,
+            why: t`What keys have now stays. Clients that read the past begin anew.`,
+            commands: [quoteAll(['etcdctl', 'compact', String(chosen), '--physical'])],
+          })
+        : []),
+      ...swollen.flatMap(({ name, url, sample }) =>
+        planAction('mend', name, {
+          id: `defragment:${name}`,
+          title: t`defragment the database, if that frees enough`,
+          why: t`It has ${formatBytes(sample.dbBytes ?? 0)}. The member does not answer meanwhile: seconds for each GB, on an SD card a minute or more.`,
+          commands: [quoteAll(['etcdctl', '--endpoints', url, 'defrag'])],
+        }),
+      ),
+      ...(isFull
+        ? planAction('mend', place, {
+            id: 'disarm',
+            title: t`clear the alarm NOSPACE`,
+            why: t`From then on etcd takes writes again.`,
+            commands: ['etcdctl alarm disarm'],
+          })
+        : []),
+    ],
+  };
+}
+
+function findObstacles({ health, commands }: SpaceInput): Findings {
+  const missing = listWaitReasons(health);
+  return [
+    missing.length > 0 &&
+      stop(
+        'members-off',
+        missing.map(({ host }) => host),
+        {
+          what: t`${formatList(
+            missing.map(({ host }) => host),
+            t`does`,
+            t`do`,
+          )} not take part in the cluster now, so no other member is defragmented.`,
+          why: t`A member does not answer while it is defragmented. ${missing.map(({ host, reason }) => `${host}: ${reason}.`).join(' ')}`,
+          remedy: [t`Bring it back, or take it out of the cluster:`, commands.health],
+        },
+      ),
+    health.members.some(({ sample }) => sample.alarms.includes('CORRUPT')) &&
+      stop('data-differs', [], {
+        what: t`The alarm CORRUPT is raised: the members’ data differ.`,
+        why: t`First the member that is wrong has to be replaced; a defragmentation changes nothing about that.`,
+        remedy: [commands.health],
+      }),
+  ];
+}
+
+/** They strike if a member ends in the middle, by a power cut for example. */
+const AFTER_KILL = ['killed-defragmentation', 'killed-compaction'];
+
+function warnOfFaults(members: readonly MemberHealth[]): Findings {
+  const versions = [...new Set(members.flatMap(({ sample }) => (sample.version ? cleanLine(sample.version) : [])))];
+  return versions.flatMap((version) => {
+    const hosts = members.filter(({ sample }) => sample.version === version).map(({ name }) => name);
+    return findKnownFaults(version).map(({ id, harm }): Findings => {
+      if (id === 'defragmentation-damage')
+        return stop(id, hosts, {
+          what: harm,
+          why: t`${formatList(hosts, t`has`, t`have`)} etcd ${version}, where that happens.`,
+          remedy: [t`Upgrade etcd first. A higher quota-backend-bytes gives time until then.`],
+        });
+      if (!AFTER_KILL.includes(id)) return undefined;
+      return warn(id, hosts, {
+        what: harm,
+        why: t`${formatList(hosts, t`has`, t`have`)} etcd ${version}, where that happens. Upgrade first if you can, or see that no host loses power now.`,
+      });
+    });
+  });
+}
+
+function warnOfOutage({ total }: ClusterHealth, members: readonly MemberHealth[]): Findings {
+  if (total > 2 || members.length === 0) return undefined;
+  return warn(
+    'defragmentation-outage',
+    members.map(({ name }) => name),
+    {
+      what: t`The cluster will be away during the defragmentation of ${formatList(members)}.`,
+      why:
+        total === 1
+          ? t`It has no other member.`
+          : t`Of two members both are needed for a quorum; with three one could be away unnoticed.`,
+    },
+  );
+}

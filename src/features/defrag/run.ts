@@ -1,0 +1,87 @@
+/** `defrag`: gives unused space of the database back, or shows what fills it. */
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { quoteAll } from '../../base/quote.ts';
+import { getLayout } from '../../etcd/layout.ts';
+import { createEventPrinter } from '../../frontends/event-printer.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { runWithFrontend } from '../../frontends/run.ts';
+import type { RunEnd } from '../../frontends/run-types.ts';
+import { readTarget, type TargetFlags } from '../../health/target.ts';
+import type { RunContext } from '../../plan/interaction.ts';
+import { openProfile } from '../../profile/store.ts';
+import { chooseProfile } from '../../runner/choose-profile.ts';
+import { withSavedTarget } from '../../runner/saved-target.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { readFreeBytes } from './disk.ts';
+import { describeNothing, freeSpace, readSpacePlan, type SpaceTarget } from './free-space.ts';
+import { withAllMembers } from './members.ts';
+
+export interface DefragOptions extends TargetFlags {
+  dryRun?: boolean;
+  usage?: boolean;
+}
+
+/** @returns 0; with `--dry-run` as `plan` @throws WizardError */
+export async function runDefrag(io: CommandIo, given: string | undefined, options: DefragOptions): Promise<number> {
+  const name = await chooseProfile(io, 'defrag', given, options);
+  return withTarget(io, name, options, async (target, state) => {
+    if (options.usage) return (await import('./show-usage.ts')).showUsage(io, target);
+    if (options.dryRun) {
+      const emit = createEventPrinter(io);
+      const { plan } = await readSpacePlan(target, { emit, signal: io.signal });
+      const isStopped = plan.findings.some(({ severity }) => severity === 'stop');
+      const hasNothing = plan.actions.length === 0 && !isStopped;
+      if (hasNothing && !io.flags.json) io.out(describeNothing(target));
+      else emit({ type: 'plan', plan });
+      return isStopped ? EXIT.failed : hasNothing ? EXIT.ok : EXIT.changes;
+    }
+    await runWithFrontend(io, target.cluster, (run) => defragment(target, state, run));
+    return EXIT.ok;
+  });
+}
+
+/** For the app. @throws WizardError */
+export const defragSaved = (io: CommandIo, name: string, run: RunContext): Promise<RunEnd> =>
+  withTarget(io, name, {}, (target, state) => defragment(target, state, run));
+
+/** @param state absent for a cluster without a profile */
+const defragment = (target: SpaceTarget, state: ClusterState | undefined, run: RunContext): Promise<RunEnd> =>
+  state?.operations.track({ kind: 'defrag', command: target.commands.again }, run, (by) => freeSpace(target, by)) ??
+  freeSpace(target, run);
+
+async function withTarget<T>(
+  io: CommandIo,
+  name: string | undefined,
+  flags: TargetFlags,
+  work: (target: SpaceTarget, state?: ClusterState) => Promise<T>,
+): Promise<T> {
+  if (name === undefined) {
+    const { endpoints, credentials } = await readTarget(flags, io.environment);
+    const members = endpoints.map((each) => ({ name: each.name, clientUrl: each.url }));
+    const { endpoints: urls, cacert, cert, key } = flags;
+    const given = Object.entries({ endpoints: urls, cacert, cert, key });
+    const commands = buildCommands(given.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value])));
+    return work(await withAllMembers({ cluster: members[0]?.name ?? 'etcd', members, credentials, commands }));
+  }
+  const { profile } = await openProfile(io, name);
+  return withSavedTarget(io, profile, name, async (target, tunnels) => {
+    const readFree = async (member: string) => {
+      if (!profile.hosts.some((host) => host.name === member)) return undefined;
+      try {
+        return await readFreeBytes(await tunnels.open(member), getLayout(profile, { name: member }).dataDir, io.signal);
+      } catch (thrown) {
+        // The plan says that it was not checked: nothing else here needs SSH.
+        if (thrown instanceof WizardError && !io.signal.aborted) return undefined;
+        throw thrown;
+      }
+    };
+    const whole = await withAllMembers({ ...target, commands: buildCommands([name]), readFreeBytes: readFree });
+    return work(whole, new ClusterState(io.paths.state, profile.name));
+  });
+}
+
+const buildCommands = (cluster: readonly string[]): SpaceTarget['commands'] => ({
+  again: quoteAll(['etcd-wizard', 'defrag', ...cluster]),
+  usage: quoteAll(['etcd-wizard', 'defrag', ...cluster, '--usage']),
+  health: quoteAll(['etcd-wizard', 'health', ...cluster]),
+});

@@ -1,0 +1,60 @@
+/** `defrag --usage`: what fills the database. */
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { formatBytes } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { formatTable } from '../../frontends/text.ts';
+import { EndpointError } from '../../health/failure.ts';
+import { sampleLinks, withLinks } from '../../health/wait.ts';
+import type { SpaceTarget } from './free-space.ts';
+import { formatPrefix, readUsage } from './usage.ts';
+
+/** The rest is one line; `--json` has all. */
+const SHOWN = 20;
+
+/** @returns 0 @throws WizardError `quorum` if no member can be asked */
+export async function showUsage(io: CommandIo, target: SpaceTarget): Promise<number> {
+  return withLinks(target, async (links) => {
+    const samples = await sampleLinks(links, io.signal);
+    // The leader has more to do than the others.
+    const able = samples
+      .filter(({ failedAt, isLearner }) => failedAt === undefined && isLearner !== true)
+      .sort((a, b) => Number(a.memberId === a.leaderId) - Number(b.memberId === b.leaderId));
+    const [sample] = able;
+    const link = links.find(({ endpoint }) => endpoint.name === sample?.endpoint.name);
+    if (sample === undefined || link === undefined)
+      throw new WizardError('quorum', t`No member of ${target.cluster} answers.`, { next: [target.commands.health] });
+    const usage = await readUsage(link.client, io.signal).catch((thrown: unknown) => {
+      if (!(thrown instanceof EndpointError)) throw thrown;
+      throw new WizardError('remote', t`The keys could not be read: ${thrown.message}.`, {
+        host: sample.endpoint.name,
+        next: [target.commands.health],
+        cause: thrown,
+      });
+    });
+    const { dbBytes = 0, dbInUseBytes = 0 } = sample;
+    if (io.flags.json) {
+      io.out(formatJsonLine({ member: sample.endpoint.name, dbBytes, dbInUseBytes, ...usage }));
+      return EXIT.ok;
+    }
+    const rows = usage.prefixes
+      .slice(0, SHOWN)
+      .map(({ prefix, keys, bytes, writes }) => [
+        formatPrefix(prefix),
+        String(keys),
+        formatBytes(bytes),
+        String(writes),
+      ]);
+    for (const line of formatTable([[t`keys that begin with`, t`keys`, t`size, about`, t`writes`], ...rows]))
+      io.out(line);
+    const others = usage.prefixes.length - rows.length;
+    if (others > 0) io.out(t`${others} more are smaller; --json has them.`);
+    const live = usage.prefixes.reduce((sum, { bytes }) => sum + bytes, 0);
+    io.out('');
+    io.out(
+      t`Of the ${formatBytes(dbBytes)} on ${sample.endpoint.name}, these keys take about ${formatBytes(live)}, their former values and etcd’s own records ${formatBytes(Math.max(0, dbInUseBytes - live))}; ${formatBytes(dbBytes - dbInUseBytes)} are unused.`,
+    );
+    return EXIT.ok;
+  });
+}

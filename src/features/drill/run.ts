@@ -1,0 +1,73 @@
+/** `drill`: tries out on a running cluster what is needed on a bad day, and prints what was proved. */
+
+import { formatCount } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import type { Operation } from '../../engine/options.ts';
+import { formatMoment } from '../../etcd/snapshot-file.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { LoadedProfile } from '../../profile/store.ts';
+import type { OperationRequest } from '../../runner/run.ts';
+import { DRILL } from './plan.ts';
+import { type DrillReport, pauseMember, tryRenewal, tryRestore } from './steps.ts';
+
+export const buildRequest = async (
+  _io: CommandIo,
+  profile: LoadedProfile,
+  reference: string,
+  _options: object,
+): Promise<OperationRequest> => ({
+  profile,
+  profileName: reference,
+  operation: createDrill(`etcd-wizard drill ${quote(reference)}`),
+});
+
+function createDrill(command: string): Operation {
+  const report: DrillReport = { restores: [], outages: [] };
+  return {
+    command,
+    allowed: { postpones: true },
+    journal: { kind: 'drill' },
+    plan: DRILL,
+    steps: {
+      'drill-renewal': (context, action) => tryRenewal(context, action, report),
+      'drill-restore': (context, action) => tryRestore(context, action, report),
+      'drill-pause': (context, action) => pauseMember(context, action, report),
+    },
+    async conclude({ state, now }) {
+      await state.lastDrill.save(now());
+      return formatReport(report);
+    },
+  };
+}
+
+/** Half a second is what people notice. */
+const formatSeconds = (ms: number): string => t`${(ms / 1000).toFixed(1)} s`;
+
+const COMPARISONS = {
+  equal: t`Verified: its data matches the cluster’s at that revision.`,
+  different: t`Warning: its data differs from the cluster’s at that revision. This is expected only if the cluster was restored since.`,
+  unknown: t`Not compared with the cluster, which has no checksum for that revision. This is normal after a compaction.`,
+};
+
+export function formatReport({ renewal, restores, outages }: DrillReport): string[] {
+  const writes = outages.reduce((sum, { count }) => sum + count, 0);
+  return [
+    t`The drill has proved:`,
+    renewal === 'by-hand'
+      ? `  ${t`Certificates: an external CA signs them, which cannot be tried out.`}`
+      : `  ${t`All certificates can be renewed.`}`,
+    ...restores.flatMap(({ host, revision, elapsedMs, at, comparison }) => [
+      `  ${
+        at === undefined
+          ? t`${host} can restore the data: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
+          : t`${host} can restore its snapshot of ${formatMoment(new Date(at))}: revision ${revision}, in ${formatSeconds(elapsedMs)}.`
+      }`,
+      `    ${COMPARISONS[comparison]}`,
+    ]),
+    ...outages.map(
+      ({ host, pauseMs }) => `  ${t`Without ${host} a client could not write for ${formatSeconds(pauseMs)}.`}`,
+    ),
+    `  ${t`${formatCount(writes, 'key')} written meanwhile, none was lost.`}`,
+  ];
+}

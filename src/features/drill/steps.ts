@@ -1,0 +1,182 @@
+/** How the parts of a drill are done. */
+
+import { posix } from 'node:path';
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { unlessAborted } from '../../base/parallel.ts';
+import { CONTROLLER, getTransport } from '../../engine/apply/context.ts';
+import { findServiceManager } from '../../engine/apply/member-service.ts';
+import { runScript } from '../../engine/apply/run-on.ts';
+import { splitLines } from '../../engine/apply/script-output.ts';
+import { assertQuorumWithout, getHealthTarget, startMember, waitForMembers } from '../../engine/apply/start.ts';
+import type { ApplyContext } from '../../engine/options.ts';
+import { readHash, restoreAside } from '../../engine/snapshot/check.ts';
+import { RENEWAL } from '../../etcd/host-timers.ts';
+import { getLayout } from '../../etcd/layout.ts';
+import { compareHashes, type KeysHash, parseSnapshotName } from '../../etcd/snapshot-file.ts';
+import type { EndpointClient } from '../../health/endpoint.ts';
+import { EndpointError } from '../../health/failure.ts';
+import { withLinks } from '../../health/wait.ts';
+import { SAVE_SCRIPT } from '../../plan/host-snapshots.ts';
+import { listLeafSpecs } from '../../plan/leaves.ts';
+import type { ActionOf } from '../../plan/types.ts';
+import PAUSE_MEMBER from './pause-member.sh';
+import { type Writes, writeMeanwhile } from './writing-client.ts';
+
+interface Restored {
+  host: string;
+  revision: number;
+  elapsedMs: number;
+  /** When it was saved, epoch milliseconds; absent: just now. */
+  at?: number;
+  /** With the member's data at that revision. */
+  comparison: ReturnType<typeof compareHashes>;
+}
+
+/** What a drill has shown. Durations in milliseconds. */
+export interface DrillReport {
+  /** by-hand: an external CA signs, which cannot be tried out. */
+  renewal?: 'works' | 'by-hand';
+  restores: Restored[];
+  outages: ({ host: string } & Writes)[];
+}
+
+export async function tryRenewal(
+  context: ApplyContext,
+  { host }: ActionOf<'drill-renewal'>,
+  report: DrillReport,
+): Promise<void> {
+  const { profile, state, source, profileArg } = context;
+  if (host !== CONTROLLER) {
+    const { code, stderr } = await getTransport(context, host).exec('exec "$1" check', {
+      args: [posix.join(RENEWAL.folder, 'renew.sh')],
+      privileged: true,
+      signal: context.signal,
+      label: t`log in to Vault`,
+    });
+    if (code !== 0)
+      throw new WizardError('pki', t`${host} could not renew its certificates.`, {
+        host,
+        step: t`renewal`,
+        why: splitLines(stderr).at(-1),
+        next: [t`See why:`, `etcd-wizard doctor ${profileArg}`],
+      });
+    report.renewal = 'works';
+    return;
+  }
+  const leaves = listLeafSpecs(profile, (await state.read()).resolved?.keyAlgorithms);
+  const { signs, findings } = await source.inspect(leaves);
+  const problem = findings.find(({ severity }) => severity === 'stop');
+  if (problem !== undefined)
+    throw new WizardError('pki', problem.what, { step: t`renewal`, why: problem.why, next: problem.remedy });
+  // Vault keeps a record of each certificate that it signs; its roles were checked.
+  if (signs === 'now' && profile.ca.source !== 'vault') await (await context.authority()).issue(leaves);
+  report.renewal = signs === 'now' ? 'works' : 'by-hand';
+}
+
+export async function tryRestore(
+  context: ApplyContext,
+  { host, snapshot, version }: ActionOf<'drill-restore'>,
+  report: DrillReport,
+): Promise<void> {
+  const { profile, signal, emit, profileArg } = context;
+  const transport = getTransport(context, host);
+  const { dataDir } = getLayout(profile, { name: host, init: transport.init });
+  const place = { transport, folders: ['/var/tmp', posix.dirname(dataDir)], dataDir, privileged: true };
+  const seeDoctor = [t`See what is wrong:`, `etcd-wizard doctor ${profileArg}`];
+  const next = snapshot ? [t`It is of no use. Save another one on that host:`, `sudo ${SAVE_SCRIPT} now`] : seeDoctor;
+  const saved = snapshot && parseSnapshotName(posix.basename(snapshot.path))?.revision;
+  emit({ type: 'waiting', host, reason: t`restores the copy into a throw-away member` });
+  const target = await getHealthTarget(context);
+  const members = target.members.filter(({ name }) => name === host);
+  const { comparison, ...result } = await withLinks({ ...target, members }, async ([link]) => {
+    if (link === undefined) throw new WizardError('bug', t`No connection to ${host}.`);
+    const { dbBytes = 0, failedAt } = await link.sample();
+    const { client } = link;
+    const hashes = failedAt
+      ? []
+      : await unlessAborted(snapshot ? readPastHash(client, saved) : readHash(client), signal);
+    const open = async function* () {
+      for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) yield part.bytes;
+    };
+    const began = performance.now();
+    const restored = await restoreAside(place, {
+      ...{ version, revision: 0, hashes, signal, next, onProgress: () => undefined },
+      source: snapshot ? { hostPath: snapshot.path } : { open },
+      bytes: snapshot?.bytes ?? dbBytes,
+    });
+    return {
+      host,
+      revision: Math.max(...restored.map(({ revision }) => revision)),
+      elapsedMs: Math.round(performance.now() - began),
+      comparison: compareHashes(hashes, restored),
+    };
+  });
+  // An older snapshot may differ for a good reason: after a restore the cluster uses the same revisions again.
+  if (comparison === 'different' && snapshot === undefined)
+    throw new WizardError('proof', t`The restored data differs from that of ${host}.`, {
+      host,
+      why: t`Its disk or its database may be damaged.`,
+      next: seeDoctor,
+    });
+  report.restores.push({ ...result, comparison, ...(snapshot && { at: snapshot.at }) });
+  const verified = comparison === 'equal';
+  emit({ type: 'restored', ...result, verified, ...(snapshot && { at: new Date(snapshot.at).toISOString() }) });
+}
+
+/** An idle cluster is compacted up to its current revision, whose checksum etcd then gives only as the latest one. */
+async function readPastHash(client: EndpointClient, revision: number | undefined): Promise<KeysHash[]> {
+  if (revision === undefined) return [];
+  const past = await readHash(client, revision);
+  return past.length > 0 ? past : (await readHash(client)).filter((latest) => latest.revision === revision);
+}
+
+/** Without a byte for this long the member is given up. */
+const IDLE_MS = 60_000;
+/** A Pi with a slow SD card is slow to start. */
+const START_SECONDS = 180;
+
+/** @throws WizardError `quorum` before the member is stopped, if the others could not go on without it */
+export async function pauseMember(
+  context: ApplyContext,
+  action: ActionOf<'drill-pause'>,
+  report: DrillReport,
+): Promise<void> {
+  const { host, seconds } = action;
+  await assertQuorumWithout(context, host);
+  const transport = getTransport(context, host);
+  const manager = findServiceManager(context.profile)(transport);
+  const [stop, start] = [manager.stop(String(START_SECONDS)), manager.start('start', String(START_SECONDS))];
+  const writes = await writeMeanwhile(await getHealthTarget(context), async () => {
+    const failure = await runScript(context, host, PAUSE_MEMBER, {
+      args: [String(seconds), String(stop.args.length), stop.script, ...stop.args, start.script, ...start.args],
+      timeoutMs: (seconds + 2 * START_SECONDS) * 1000,
+      step: t`stop and start`,
+      what: t`its etcd could not be stopped and started again`,
+      isProgress: (line) => line.startsWith('@'),
+    }).then(
+      () => undefined,
+      (thrown: unknown) => thrown,
+    );
+    if (context.signal.aborted)
+      throw new WizardError('interrupted', t`Interrupted; ${host} starts its etcd again by itself.`, { host });
+    if (failure === undefined) return void (await waitForMembers(context));
+    // Explains why it does not start.
+    await startMember(context, { ...action, kind: 'start' });
+    throw failure;
+  }).catch((thrown: unknown) => {
+    if (!(thrown instanceof EndpointError)) throw thrown;
+    throw new WizardError('quorum', t`Nothing can be written to ${context.profile.name}: ${thrown.message}.`, {
+      why: t`A drill is for a cluster that works.`,
+      next: [t`See what is wrong:`, `etcd-wizard health ${context.profileArg}`],
+    });
+  });
+  if (writes.lost > 0)
+    throw new WizardError('proof', t`${writes.lost} of ${writes.count} keys were lost while ${host} was away.`, {
+      host,
+      why: t`The cluster had acknowledged them. Its disks may not keep what they are told to write.`,
+      next: [`etcd-wizard doctor ${context.profileArg}`],
+    });
+  report.outages.push({ host, ...writes });
+  context.emit({ type: 'outage', host, pauseMs: Math.round(writes.pauseMs), writes: writes.count });
+}

@@ -1,0 +1,111 @@
+/** `handoff ansible`: writes a folder with which Ansible can keep the cluster. */
+import { join, resolve } from 'node:path';
+import { cleanLine } from '../../base/clean.ts';
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { createInteraction, shortenPreflightError } from '../../frontends/run.ts';
+import { type CaPaths, renderAnsible } from '../../handoff/ansible/render.ts';
+import type { Emit } from '../../plan/events.ts';
+import type { Plan } from '../../plan/types.ts';
+import { buildClusterView, type ClusterView, tryInspect } from '../../plan/view.ts';
+import { hasOwnAuthority } from '../../profile/authority.ts';
+import { openProfile } from '../../profile/store.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import { convergeOverSsh, loadSecretFiles } from '../../runner/converge.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { readIfExists, writeAtomic } from '../../state/files.ts';
+
+export interface AnsibleOptions extends AccessOptions {
+  out: string;
+  force?: boolean;
+}
+
+/**
+ * @throws WizardError `unsupported` for members that systemd does not run, `state` if the hosts differ from the profile, `bad-input` for
+ *   existing files with other content
+ */
+export async function exportAnsible(given: CommandIo, name: string, options: AnsibleOptions): Promise<number> {
+  const io = await loadSecretFiles(given, options);
+  const profileArg = quote(name);
+  const cluster = await readCluster(io, name, options);
+  const { profile } = cluster.input;
+  assertSupported(cluster, profileArg);
+  const files = Object.entries(renderAnsible(cluster, await findCas(io, cluster)));
+  const folder = resolve(options.out);
+  for (const [path, text] of options.force ? [] : files) {
+    const before = await readIfExists(join(folder, path));
+    if (before !== undefined && before !== text.toString())
+      throw new WizardError('bad-input', t`${join(folder, path)} is there already, with other content.`, {
+        next: [t`Choose another folder, or replace it with --force.`],
+      });
+  }
+  for (const [path, text] of files) await writeAtomic(join(folder, path), text, 0o644);
+  const paths = files.map(([path]) => join(folder, path));
+  if (io.flags.json) io.out(formatJsonLine({ cluster: profile.name, files: paths }));
+  else {
+    for (const path of paths) io.out(cleanLine(path));
+    io.err(t`See that it changes nothing:`);
+    io.err(`cd ${quote(folder)} && ansible-playbook playbook.yml --check`);
+  }
+  return EXIT.ok;
+}
+
+/** @throws WizardError `unsupported` */
+function assertSupported({ hosts }: ClusterView, profileArg: string): void {
+  const reasons = hosts.flatMap(({ name, layout: { kind, versionedFolder, certificateRoot } }) => {
+    if (kind !== 'systemd')
+      return [kind === 'openrc' ? t`On ${name} OpenRC runs etcd.` : t`On ${name} the kubelet runs etcd.`];
+    return versionedFolder ? [] : [t`${name} has its certificates in kubeadm’s layout, in ${certificateRoot}.`];
+  });
+  if (reasons.length === 0) return;
+  throw new WizardError('unsupported', t`This cluster cannot be handed over to Ansible.`, {
+    why: [...reasons, t`The play is for systemd and the wizard’s own layout.`].join(' '),
+    next: [t`The wizard keeps this cluster:`, `etcd-wizard replay ${profileArg}`],
+  });
+}
+
+/** Inspects the hosts as `plan` does. */
+async function readCluster(io: CommandIo, name: string, access: AccessOptions): Promise<ClusterView> {
+  let cluster: ClusterView | undefined;
+  let plan: Plan | undefined;
+  const request = {
+    profile: await openProfile(io, name),
+    profileName: name,
+    dryRun: true,
+    onPlanned: (input: Parameters<typeof buildClusterView>[0]) => {
+      cluster = buildClusterView(input);
+    },
+  };
+  const emit: Emit = (event) => {
+    if (event.type === 'plan') plan = event.plan;
+    else if (event.type === 'note') io.err(event.text);
+  };
+  const run = { interaction: await createInteraction(io), emit, signal: io.signal };
+  await convergeOverSsh(io, request, access, run).catch((thrown) => {
+    throw shortenPreflightError(io, thrown);
+  });
+  const { profile } = request.profile;
+  const isDone = plan?.actions.length === 0 && plan.waiting === undefined;
+  if (cluster && isDone && cluster.hosts.length === profile.hosts.length && !cluster.input.state.rotation)
+    return cluster;
+  throw new WizardError('state', t`${profile.name} is not yet as its profile says, so there is nothing to hand over.`, {
+    why: t`Ansible is given the cluster as it stands.`,
+    next: [`etcd-wizard plan ${quote(name)}`, `etcd-wizard replay ${quote(name)}`],
+  });
+}
+
+/** Ansible can sign with the wizard's own CAs. It sends no intermediate certificates. */
+async function findCas(io: CommandIo, { input, anchors }: ClusterView): Promise<CaPaths> {
+  const { cas } = new ClusterState(io.paths.state, input.profile.name);
+  const found = await Promise.all(
+    (hasOwnAuthority(input.profile) ? anchors : []).map(async (anchor) => {
+      const [certificate, key] = [cas.path(anchor, 'certificate'), cas.path(anchor, 'key')];
+      const info = tryInspect(input, (await readIfExists(certificate)) ?? '');
+      return info?.selfSigned && (await readIfExists(key)) !== undefined ? [[anchor, { certificate, key }]] : [];
+    }),
+  );
+  return found.every((each) => each.length > 0) ? Object.fromEntries(found.flat()) : {};
+}

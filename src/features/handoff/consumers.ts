@@ -1,0 +1,211 @@
+/** `handoff k3s|kubeadm|patroni|prometheus --install`: copies the client's files to the hosts under `consumers` in the profile. */
+import { dirname } from 'node:path/posix';
+import { cleanLine } from '../../base/clean.ts';
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { sha256 } from '../../base/sha256.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { getInstallPlace, type InstallPlace, listConsumerHosts } from '../../handoff/places.ts';
+import type { ConsumerKind, Rendered } from '../../handoff/types.ts';
+import { dialFrom } from '../../health/link.ts';
+import type { ConnectHost } from '../../hosts/connect.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { inspectCertificates } from '../../pki/certificate.ts';
+import type { TlsCredentials } from '../../pki/types.ts';
+import type { Profile } from '../../profile/schema.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { type Bundle, checkMembers, checkMetrics, formatMetricsCheck } from './check.ts';
+import { gatherFileFacts, type Install, type InstallPrompts, installOnHosts, isInstalled } from './install.ts';
+import { findOtherLogin } from './login.ts';
+
+export interface InstallResult {
+  /** Hosts, by address. */
+  changed: string[] | 'declined';
+  /** Every host reaches every member. Also true if the user declined. */
+  ok: boolean;
+}
+
+interface ConsumerFiles {
+  profile: Profile;
+  place: InstallPlace;
+  /** Written to the program's own place. */
+  settings: Rendered['file'];
+  /** The program keeps its own certificate and key. */
+  isCaOnly?: boolean;
+}
+
+/** The hosts of a consumer in the profile, and where its files go. @throws WizardError `bad-input` if there are none */
+export function locateConsumer(profile: Profile, kind: ConsumerKind): { hosts: ConnectHost[]; place: InstallPlace } {
+  const hosts = listConsumerHosts(profile, kind).map((host) => ({ name: host.address, ...host }));
+  if (hosts.length > 0) return { hosts, place: getInstallPlace(kind, profile.name) };
+  throw new WizardError('bad-input', t`The profile names no hosts of ${kind}.`, {
+    why: t`--install copies to the hosts under consumers.`,
+    next: [
+      t`Add them to the profile:`,
+      `consumers: [{ kind: ${kind}, hosts: [{ address: 10.0.40.1, ssh: { user: pi } }] }]`,
+    ],
+  });
+}
+
+/**
+ * Copies the files after confirmation, then dials every member from each host with them.
+ * @param given bundle: absent if the program needs no certificate; kind: the program, for the record of copies
+ */
+export async function installFiles(
+  io: CommandIo,
+  given: ConsumerFiles & { kind: string; hosts: readonly ConnectHost[]; bundle: Bundle | undefined },
+  access: AccessOptions,
+  prompts?: InstallPrompts,
+): Promise<InstallResult> {
+  const { profile, kind, hosts, bundle, settings } = given;
+  const credentials = bundle?.credentials;
+  if (bundle && credentials === undefined) {
+    throw new WizardError('state', t`There is nothing to copy.`, {
+      why: bundle.why.charAt(0).toUpperCase() + bundle.why.slice(1),
+      next: bundle.next,
+    });
+  }
+  const client = credentials && { name: bundle.client, ...credentials };
+  const login = client && settings?.isSecret ? await findOtherLogin(io, profile, client.name) : undefined;
+  const { changed, problems } = await installOnHosts(io, profile, {
+    hosts,
+    prompts,
+    access,
+    question: login ? t`Copy these files, and change the password of etcd’s user ${login.user}?` : t`Copy these files?`,
+    areMembers: false,
+    plan: (transport) => planInstall(io, transport, { ...given, client }),
+    async verify(transport) {
+      const from = (url: string) => dialFrom(transport, url);
+      const checked = await (credentials ? checkMembers(profile, credentials, { from }) : checkMetrics(profile, from));
+      const { total, answered, problems } = checked;
+      const lines = credentials
+        ? [
+            t`Checked from ${transport.host}: ${answered} of ${total} endpoints answer with these files.`,
+            ...problems.map(({ name, error }) => `  ${name}: ${error}`),
+          ]
+        : formatMetricsCheck(transport.host, checked);
+      for (const line of lines) io.err(cleanLine(line));
+      return total === answered ? [] : [transport.host];
+    },
+  });
+  if (changed === 'declined') io.err(t`Nothing was changed.`);
+  else if (credentials && !given.isCaOnly) {
+    await login?.change();
+    const { clientLog } = new ClusterState(io.paths.state, profile.name);
+    for (const { address } of hosts) await clientLog.add(credentials.certPem, t`${kind} on ${address}`);
+  }
+  return { changed, ok: problems.length === 0 };
+}
+
+async function planInstall(
+  io: CommandIo,
+  transport: Transport,
+  {
+    profile,
+    place,
+    isCaOnly,
+    client,
+    settings,
+  }: ConsumerFiles & { client: (Required<TlsCredentials> & { name: string }) | undefined },
+): Promise<Install> {
+  const { files, modes, owner, group, account } = place;
+  const root = { owner: 'root', group: 'root' };
+  const folders = [
+    ...(client ? place.folders : []),
+    ...(settings && !settings.isSecret ? [{ path: dirname(settings.path), mode: 0o755, ...root }] : []),
+  ];
+  if (client && account !== undefined) await assertAccount(io, transport, account);
+  const wanted = [
+    ...(client ? listFiles(place, client).slice(0, isCaOnly ? 1 : undefined) : []),
+    ...(settings
+      ? [
+          {
+            path: settings.path,
+            content: Buffer.from(settings.content),
+            ...(settings.isSecret ? { mode: modes.key, owner, group } : { mode: 0o644, ...root }),
+          },
+        ]
+      : []),
+  ];
+  const facts = await gatherFileFacts(io, transport, {
+    files: [
+      ...[files.ca, files.cert, ...folders.map(({ path }) => path)].filter((path) => path !== files.key),
+      ...(settings && !settings.isSecret ? [settings.path] : []),
+    ],
+    secrets: [files.key, ...(settings?.isSecret ? [settings.path] : [])],
+  });
+  const before = facts.files[files.ca]?.content;
+  // A control plane with its own etcd keeps that CA at the same path.
+  if (
+    client &&
+    before !== undefined &&
+    !(await isOwnCa(new ClusterState(io.paths.state, profile.name), client.caPem, before))
+  ) {
+    throw new WizardError('preflight', t`${files.ca} is another CA’s.`, {
+      host: transport.host,
+      why: t`Another program there uses it for another etcd, which would become unreachable.`,
+      next: [
+        t`Check its subject, and move it aside if it is not needed:`,
+        `sudo openssl x509 -in ${files.ca} -noout -subject -dates`,
+      ],
+    });
+  }
+  const open = wanted.filter((file) => !isInstalled(facts, file, sha256(file.content)));
+  return {
+    changes: open.flatMap(({ path, mode }) =>
+      path === settings?.path && !settings.isSecret
+        ? [
+            `${path}:`,
+            ...settings.content
+              .trimEnd()
+              .split('\n')
+              .map((line) => `+ ${line}`),
+          ]
+        : [t`${path} (client ${client?.name}, ${mode.toString(8)} ${owner}:${group})`],
+    ),
+    // Existing folders keep their owner and mode.
+    folders: folders.filter(({ path }) => facts.files[path] === undefined),
+    files: open,
+  };
+}
+
+/** The CA comes first. */
+function listFiles({ files, modes, owner, group }: InstallPlace, { caPem, certPem, keyPem }: Required<TlsCredentials>) {
+  const file = (path: string, text: string, mode: number) => ({ path, content: Buffer.from(text), mode, owner, group });
+  const pair =
+    files.cert === files.key
+      ? [file(files.key, `${certPem}${keyPem}`, modes.key)]
+      : [file(files.cert, certPem, modes.certificate), file(files.key, keyPem, modes.key)];
+  return [file(files.ca, caPem, modes.certificate), ...pair];
+}
+
+/**
+ * Whether a file has only CAs of this cluster: today's, both while one replaces the other, and those that signed its clients before.
+ * Another etcd's CA beside them would be lost.
+ */
+async function isOwnCa({ clientLog }: ClusterState, caPem: string, found: string): Promise<boolean> {
+  const issuers = (await clientLog.read()).map(({ issuerKeyId }) => issuerKeyId);
+  const own = [...inspectCertificates(caPem).map(({ fingerprint }) => fingerprint), ...issuers];
+  try {
+    return inspectCertificates(found).every(
+      ({ fingerprint, subjectKeyId = '' }) => own.includes(fingerprint) || own.includes(subjectKeyId),
+    );
+  } catch {
+    return false;
+  }
+}
+
+async function assertAccount(io: CommandIo, transport: Transport, account: string): Promise<void> {
+  const { code } = await transport.exec('id -- "$1" >/dev/null 2>&1', {
+    args: [account],
+    signal: io.signal,
+    label: t`look up the account`,
+  });
+  if (code === 0) return;
+  throw new WizardError('preflight', t`There is no account ${account}.`, {
+    host: transport.host,
+    why: t`${account} reads the files as that user.`,
+    next: [t`Install it first, or copy the files manually for the user that it runs as.`],
+  });
+}

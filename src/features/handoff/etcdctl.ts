@@ -1,0 +1,198 @@
+/** `handoff etcdctl --install`: writes /etc/profile.d/etcdctl.sh on the members, and with --user client files for that user. */
+
+import { posix } from 'node:path';
+import { cleanLine } from '../../base/clean.ts';
+import { EXIT, WizardError } from '../../base/errors.ts';
+import type { HostFacts } from '../../base/facts.ts';
+import { fillScript } from '../../base/fill-script.ts';
+import { t } from '../../base/language.ts';
+import { sha256 } from '../../base/sha256.ts';
+import { getLayout, type Layout } from '../../etcd/layout.ts';
+import { listMembers } from '../../etcd/members.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT, renderProfileScript } from '../../handoff/etcdctl.ts';
+import type { FileBundle, RemoteFile, Transport } from '../../hosts/transport.ts';
+import { LOGIN_NAME } from '../../profile/names.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { reportDeclined } from '../../runner/confirm.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import type { Bundle, HandoffOptions } from './check.ts';
+import { gatherFileFacts, type Install, installOnHosts, isInstalled } from './install.ts';
+import testTemplate from './test-etcdctl.sh';
+
+/** $1: login name. Prints its group; fails for an unknown account. */
+const GROUP_SCRIPT = 'id -gn -- "$1" 2>/dev/null';
+/** $1: login name, empty for root. Exit code 4: etcdctl is not installed; 71: another account can replace it, and its path is printed. */
+const TEST_SCRIPT = fillScript(testTemplate, { PROFILE_SCRIPT });
+
+interface Account {
+  name: string;
+  group: string;
+}
+
+/** @returns 0, also if the user declined; 1 if etcdctl fails afterwards */
+export async function installEtcdctl(
+  io: CommandIo,
+  profile: Profile,
+  profileArg: string,
+  bundle: Bundle,
+  { user, client, ...access }: HandoffOptions,
+): Promise<number> {
+  if (user !== undefined && (!LOGIN_NAME.test(user) || user === 'root')) {
+    throw new WizardError('usage', t`"${cleanLine(user)}" cannot be given to --user.`, {
+      why: user === 'root' ? t`root reads the host’s own certificates, without a bundle.` : t`It is no login name.`,
+      next: [`etcd-wizard handoff etcdctl ${profileArg} --install --user pi`],
+    });
+  }
+  if (client !== undefined && bundle.credentials === undefined)
+    throw new WizardError('state', t`The client ${client} cannot be sent.`, {
+      why: t`It is not here: ${bundle.why}`,
+      next: bundle.next,
+    });
+  // Without --client each host uses its own client, whose key never leaves the host.
+  const sent = client === undefined ? undefined : bundle;
+  const { changed, problems } = await installOnHosts(io, profile, {
+    hosts: profile.hosts,
+    access,
+    question: t`Write these files?`,
+    areMembers: true,
+    plan: (transport, backup) => planInstall(io, transport, { profile, backup, user, sent }),
+    verify: (transport) => testEtcdctl(io, transport, user),
+  });
+  if (changed === 'declined') return reportDeclined(io);
+  if (user !== undefined) {
+    const state = new ClusterState(io.paths.state, profile.name);
+    const issued = await state.issued();
+    for (const host of changed) {
+      const pem = sent?.credentials?.certPem ?? issued[`${host}/client`]?.certificatePem;
+      if (pem !== undefined) await state.clientLog.add(pem, t`${user} on ${host}`);
+    }
+  }
+  if (io.flags.json) io.out(formatJsonLine({ changed, problems: problems.map(cleanLine) }));
+  if (user !== undefined && client === undefined && changed.length > 0)
+    io.err(t`The bundle is a copy of each host’s own client certificate. After "certs renew" run this again.`);
+  return problems.length === 0 ? EXIT.ok : EXIT.failed;
+}
+
+async function planInstall(
+  io: CommandIo,
+  transport: Transport,
+  {
+    profile,
+    backup,
+    user,
+    sent,
+  }: { profile: Profile; backup: string; user: string | undefined; sent: Bundle | undefined },
+): Promise<Install> {
+  const layout = getLayout(profile, { name: transport.host });
+  const account = user === undefined ? undefined : await findAccount(io, transport, user);
+  const own = { ca: layout.trust.client, ...layout.certificates.client };
+  const folders = account ? bundleFolders(profile.name, account.name) : [];
+  const at = (name: string): string => posix.join(folders.at(-1) ?? '/', name);
+  const facts = await gatherFileFacts(io, transport, {
+    files: [PROFILE_SCRIPT, own.ca, own.cert, ...folders, at(BUNDLE.ca), at(BUNDLE.cert)],
+    secrets: [own.key, ...(account ? [at(BUNDLE.key)] : [])],
+    etcdctl: true,
+  });
+  const endpoints = listMembers(profile).map(({ clientUrl }) => clientUrl);
+  const script = renderProfileScript(profile.name, { endpoints, version: facts.etcdctl?.version }, own);
+  const install: Install & Pick<FileBundle, 'folders'> = { changes: [], folders: [], files: [] };
+  const root = { owner: 'root', group: 'root' };
+  const file = { path: PROFILE_SCRIPT, content: Buffer.from(script), mode: 0o644, ...root };
+  if (!isInstalled(facts, file, sha256(file.content))) {
+    const old = facts.files[PROFILE_SCRIPT];
+    const isOthers = old !== undefined && !isOurScript(old.content ?? '');
+    install.changes.push(
+      `${PROFILE_SCRIPT}${isOthers ? t`: replaces a file not written by etcd-wizard; backup in ${backup}` : ''}`,
+    );
+    install.files.push(file);
+  }
+  if (account === undefined) return install;
+  const files = listBundleFiles(sent, transport, layout, facts, account, at);
+  if (files.every(({ file: each, sha256 }) => isInstalled(facts, each, sha256))) return install;
+  install.changes.push(
+    t`${folders.at(-1)}/: ${sent ? t`the client ${sent.client}` : t`a copy of the host’s own client certificate`}, readable by ${account.name} alone`,
+  );
+  install.folders = folders.map((path) => ({ path, mode: 0o755, ...root }));
+  Object.assign(install.folders.at(-1) ?? {}, { mode: 0o750, group: account.group });
+  install.files.push(...files.map((each) => each.file));
+  return install;
+}
+
+function listBundleFiles(
+  sent: Bundle | undefined,
+  { host }: Transport,
+  layout: Layout,
+  facts: HostFacts,
+  account: Account,
+  at: (name: string) => string,
+): { file: RemoteFile; sha256: string }[] {
+  const own = { owner: account.name, group: account.group, mode: 0o600 };
+  const text = (name: string, pem: string) => ({
+    file: { path: at(name), content: Buffer.from(pem), ...own },
+    sha256: sha256(pem),
+  });
+  if (sent?.credentials) {
+    const { caPem, certPem, keyPem } = sent.credentials;
+    return [text(BUNDLE.ca, caPem), text(BUNDLE.cert, certPem), text(BUNDLE.key, keyPem)];
+  }
+  const pair = layout.certificates.client;
+  const [ca, cert, key] = [layout.trust.client, pair.cert, pair.key].map((path) => facts.files[path]);
+  if (ca?.content === undefined || cert?.content === undefined || key?.sha256 === undefined) {
+    throw new WizardError('state', t`The host’s own client certificate is not there.`, {
+      host,
+      why: t`Looked for ${layout.trust.client}, ${pair.cert} and ${pair.key}.`,
+      next: [t`Bring the cluster up first:`, 'etcd-wizard replay --help'],
+    });
+  }
+  // Files of a versioned folder are links; their targets are copied.
+  const real = (path: string): string =>
+    layout.versionedFolder ? posix.join(posix.dirname(path), '.current', posix.basename(path)) : path;
+  return [
+    text(BUNDLE.ca, ca.content),
+    text(BUNDLE.cert, cert.content),
+    {
+      file: { path: at(BUNDLE.key), content: { copyOf: real(pair.key), sha256: key.sha256 }, ...own },
+      sha256: key.sha256,
+    },
+  ];
+}
+
+async function findAccount(io: CommandIo, transport: Transport, name: string): Promise<Account> {
+  const { code, stdout } = await transport.exec(GROUP_SCRIPT, {
+    args: [name],
+    signal: io.signal,
+    label: t`look up the user`,
+  });
+  const group = stdout.toString().trim();
+  if (code === 0 && group !== '') return { name, group };
+  throw new WizardError('bad-input', t`There is no user ${name} on ${transport.host}.`, {
+    host: transport.host,
+    next: [t`Give --user the name of an account that is on every member.`],
+  });
+}
+
+/** Runs etcdctl as that user with the environment of a login shell. @returns the error, if any */
+async function testEtcdctl(io: CommandIo, transport: Transport, user?: string): Promise<string[]> {
+  const who = user ?? 'root';
+  const options = { args: [user ?? ''], privileged: true, signal: io.signal, timeoutMs: 30_000, label: t`try etcdctl` };
+  const { code, stdout } = await transport.exec(TEST_SCRIPT, options);
+  if (code === 4) {
+    io.err(t`${transport.host}: not checked, there is no etcdctl (on Debian: apt install etcd-client).`);
+    return [];
+  }
+  if (code === 71) {
+    const path = cleanLine(stdout.toString().trim());
+    io.err(t`${transport.host}: not checked, because an account other than root can replace ${path}.`);
+    return [];
+  }
+  if (code === 0) {
+    io.err(t`${transport.host}: checked, "etcdctl endpoint health" works as ${who}.`);
+    return [];
+  }
+  const said = stdout.toString().trim().split('\n').slice(-8);
+  io.err(t`${transport.host}: "etcdctl endpoint health" fails as ${who}:`);
+  for (const line of said) io.err(cleanLine(`  ${line}`));
+  return [`${transport.host}: ${said.join(' ')}`];
+}

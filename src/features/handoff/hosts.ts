@@ -1,0 +1,69 @@
+/** `handoff dns --install-hosts`: maintains a marked block in /etc/hosts of the members. */
+
+import { cleanLine } from '../../base/clean.ts';
+import { EXIT } from '../../base/errors.ts';
+import type { HostFacts } from '../../base/facts.ts';
+import { t } from '../../base/language.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { diffHostsEdit, editHostsFiles, type HostsEdit, renderHostsBlock } from '../../handoff/hosts-file.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { normalizeIp } from '../../pki/ip.ts';
+import { ETC_HOSTS } from '../../plan/etc-hosts.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { reportDeclined } from '../../runner/confirm.ts';
+import type { HandoffOptions } from './check.ts';
+import { gatherFileFacts, type Install, installOnHosts } from './install.ts';
+
+/** Writes or removes the block after confirmation. @returns 0, or 1 if names then resolve to other addresses */
+export async function installHosts(io: CommandIo, profile: Profile, options: HandoffOptions): Promise<number> {
+  if (!options.remove && renderHostsBlock(profile.name, profile.hosts) === '') {
+    io.err(t`Nothing is needed: no host of ${profile.name} has DNS names, members are reached by address.`);
+    if (io.flags.json) io.out(formatJsonLine({ changed: [], problems: [] }));
+    return EXIT.ok;
+  }
+  const wanted = options.remove ? { ...profile, hosts: [] } : profile;
+  let gathering: Promise<HostFacts[]> | undefined;
+  const { changed, problems } = await installOnHosts(io, profile, {
+    hosts: profile.hosts,
+    access: options,
+    question: options.remove ? t`Take the block away?` : t`Write the block?`,
+    areMembers: true,
+    async plan({ host }, backup, all) {
+      gathering ??= Promise.all(all.map((transport) => gatherFileFacts(io, transport, { files: [ETC_HOSTS] })));
+      const members = await gathering;
+      const edits = members.flatMap((facts) => (facts.host === host ? editHostsFiles(wanted, facts, members) : []));
+      return toInstall(edits, backup);
+    },
+    verify: async (transport) => (options.remove ? [] : findWrongNames(io, profile, transport)),
+  });
+  if (changed === 'declined') return reportDeclined(io);
+  if (io.flags.json) io.out(formatJsonLine({ changed, problems }));
+  else if (!options.remove) {
+    for (const problem of problems) io.err(cleanLine(problem));
+    if (problems.length === 0) io.err(t`Checked: every name resolves to its member on all members.`);
+  }
+  return problems.length === 0 ? EXIT.ok : EXIT.failed;
+}
+
+const toInstall = (edits: readonly HostsEdit[], backup: string): Install => ({
+  changes: edits.flatMap((edit) => [
+    edit.path === ETC_HOSTS
+      ? t`${edit.path} (the old one is kept in ${backup}):`
+      : t`${edit.path}, from which cloud-init rewrites /etc/hosts at every boot:`,
+    ...diffHostsEdit(edit),
+  ]),
+  files: edits.map(({ path, text, mode, owner, group }) => ({ path, content: Buffer.from(text), mode, owner, group })),
+});
+
+/** Lists names that the host's resolver does not resolve to the member's address. */
+async function findWrongNames(io: CommandIo, { hosts }: Profile, transport: Transport): Promise<string[]> {
+  const { resolves } = await gatherFileFacts(io, transport, { names: hosts.flatMap(({ dnsNames }) => dnsNames) });
+  return hosts.flatMap(({ dnsNames, address }) =>
+    dnsNames.flatMap((name) => {
+      const found = resolves[name] ?? [];
+      if (found.map(normalizeIp).includes(normalizeIp(address))) return [];
+      return [t`${transport.host}: ${name} resolves to ${found.join(', ') || t`nowhere`}, not to ${address}.`];
+    }),
+  );
+}

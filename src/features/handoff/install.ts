@@ -1,0 +1,123 @@
+/** Installs files of a hand-off on hosts: connects, shows the changes, confirms, locks, writes and verifies. */
+
+import { hostname } from 'node:os';
+import { cleanLine } from '../../base/clean.ts';
+import { WizardError } from '../../base/errors.ts';
+import type { FactQuestions, HostFacts } from '../../base/facts.ts';
+import { groupBy } from '../../base/group.ts';
+import { t } from '../../base/language.ts';
+import { forEachHost } from '../../base/parallel.ts';
+import { withLocks } from '../../engine/locks.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { createInteraction } from '../../frontends/run.ts';
+import { putBundle } from '../../hosts/bundle.ts';
+import type { ConnectHost } from '../../hosts/connect.ts';
+import { gatherFacts } from '../../hosts/facts.ts';
+import type { FileBundle, RemoteFile, Transport } from '../../hosts/transport.ts';
+import type { Interaction } from '../../plan/interaction.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { confirmAction } from '../../runner/confirm.ts';
+import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
+import { createRunId } from '../../state/run-id.ts';
+
+export interface Install extends Pick<FileBundle, 'files'> {
+  /** Descriptions of the changes. Empty: the host is up to date. */
+  changes: string[];
+  folders?: FileBundle['folders'];
+}
+
+/** How the user is asked, if not on the command line. */
+export interface InstallPrompts {
+  interaction: Interaction;
+  confirm(question: string): Promise<boolean>;
+}
+
+export interface Installation {
+  prompts?: InstallPrompts | undefined;
+  hosts: readonly ConnectHost[];
+  access: AccessOptions;
+  question: string;
+  /** Members are locked as in a replay. */
+  areMembers: boolean;
+  /** @param backup folder on the host for replaced files @param all the transports of all hosts */
+  plan(transport: Transport, backup: string, all: readonly Transport[]): Promise<Install>;
+  /** @returns problems that remain after the installation */
+  verify(transport: Transport): Promise<string[]>;
+}
+
+/**
+ * Connects to all hosts, or to none, and applies the confirmed changes to them in parallel.
+ * @returns the changed hosts, or `declined`
+ * @throws WizardError of the first failed host, after all were tried
+ */
+export async function installOnHosts(
+  io: CommandIo,
+  profile: Profile,
+  { hosts, access, question, areMembers, plan, verify, prompts }: Installation,
+): Promise<{ changed: string[] | 'declined'; problems: string[] }> {
+  const options = buildConnectOptions(io, prompts?.interaction ?? (await createInteraction(io)), io.signal, access);
+  const confirm = prompts?.confirm ?? ((text: string) => confirmAction(io, text));
+  return withTransports(hosts, options, async (opened) => {
+    const transports = [...opened.values()].map((each) => {
+      if (each instanceof WizardError) throw each;
+      return each;
+    });
+    const backupFolder = `/var/backups/etcd-wizard/${profile.name}/${new Date().toISOString().replace(/[-:]|\.\d+/g, '')}`;
+    const installs = await Promise.all(
+      transports.map(async (transport) => ({ transport, ...(await plan(transport, backupFolder, transports)) })),
+    );
+    for (const alike of groupBy(installs, ({ changes }) => changes.join('\n')).values()) {
+      const { changes = [] } = alike[0] ?? {};
+      const names = alike.map(({ transport }) => transport.host).join(', ');
+      io.err(cleanLine(`${names}:${changes.length === 0 ? t` nothing to do` : ''}`));
+      for (const change of changes) io.err(cleanLine(`  ${change}`));
+    }
+    const open = installs.filter(({ changes }) => changes.length > 0);
+    if (open.length > 0 && !(await confirm(question))) return { changed: 'declined', problems: [] };
+    const wanted = new Map(open.map(({ transport }) => [transport.host, transport]));
+    const put = (signal: AbortSignal, transports: ReadonlyMap<string, Transport>) =>
+      forEachHost(open, async ({ transport, files, folders = [] }) => {
+        await putBundle(
+          transports.get(transport.host) ?? transport,
+          { files, folders, versioned: [], backupFolder },
+          { privileged: true, signal },
+        );
+        io.err(cleanLine(`✓ ${transport.host}`));
+      });
+    if (areMembers && open.length > 0)
+      await withLocks(
+        {
+          profile,
+          transports: wanted,
+          lockOwner: `${io.who.user}@${hostname()} (pid ${io.who.pid})`,
+          runId: () => createRunId(io.paths.state, hostname(), io.who.pid),
+          emit: () => undefined,
+          signal: io.signal,
+        },
+        put,
+      );
+    else await put(io.signal, wanted);
+    return {
+      changed: open.map(({ transport }) => transport.host),
+      problems: (await Promise.all(transports.map(verify))).flat(),
+    };
+  });
+}
+
+export const gatherFileFacts = (
+  io: CommandIo,
+  transport: Transport,
+  asked: Partial<Pick<FactQuestions, 'files' | 'secrets' | 'names' | 'etcdctl'>>,
+): Promise<HostFacts> => gatherFacts(transport, asked, { signal: io.signal });
+
+/** Compares content, mode and owner. @param sha256 hex, of the content */
+export function isInstalled(facts: HostFacts, file: Omit<RemoteFile, 'content'>, sha256: string): boolean {
+  const found = facts.files[file.path];
+  return (
+    found?.kind === 'file' &&
+    found.sha256 === sha256 &&
+    found.mode === file.mode &&
+    found.owner === file.owner &&
+    found.group === file.group
+  );
+}

@@ -1,0 +1,179 @@
+/** `handoff`: configuration on standard output, talk on standard error. */
+
+import { clean, cleanLine } from '../../base/clean.ts';
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { nameProgram } from '../../base/program-name.ts';
+import { quote } from '../../base/quote.ts';
+import { listMembers } from '../../etcd/members.ts';
+import { compareVersions } from '../../etcd/versions.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { renderDns } from '../../handoff/dns.ts';
+import { renderEtcdctl } from '../../handoff/etcdctl.ts';
+import { renderK3s } from '../../handoff/k3s.ts';
+import { renderKubeadm } from '../../handoff/kubeadm.ts';
+import { renderPatroni } from '../../handoff/patroni.ts';
+import { hasPlainMetrics, renderPrometheus } from '../../handoff/prometheus.ts';
+import type { FORMATS, HandoffInput, HandoffKind, Rendered } from '../../handoff/types.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { openProfile } from '../../profile/store.ts';
+import { loadSecretFiles } from '../../runner/converge.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import {
+  type Bundle,
+  type CheckResult,
+  checkFromController,
+  checkMetrics,
+  findBundle,
+  formatMetricsCheck,
+  type HandoffOptions,
+} from './check.ts';
+import type { InstallResult } from './consumers.ts';
+
+const RENDER = {
+  etcdctl: renderEtcdctl,
+  kubeadm: renderKubeadm,
+  k3s: renderK3s,
+  patroni: renderPatroni,
+  prometheus: renderPrometheus,
+};
+
+/** @returns 0, or 1 if installed files do not work */
+export async function runHandoff(
+  given: CommandIo,
+  kind: HandoffKind,
+  name: string,
+  options: HandoffOptions,
+): Promise<number> {
+  assertOptionsFit(kind, options);
+  const io = await loadSecretFiles(given, options);
+  const { profile } = await openProfile(io, name);
+  const profileArg = quote(name);
+  const { member, format, install, installHosts } = options;
+  if (installHosts) return (await import('./hosts.ts')).installHosts(io, profile, options);
+  if (member !== undefined) {
+    const { renderMemberFile } = await import('./kubeadmcfg.ts');
+    return printHandoff(io, kind, options, await renderMemberFile(io, profile, profileArg, { member, format }));
+  }
+  if (kind === 'etcdctl' && install) {
+    const bundle = await findBundle(io, profile, profileArg, kind, options);
+    return (await import('./etcdctl.ts')).installEtcdctl(io, profile, profileArg, bundle, options);
+  }
+  const handoff = await renderHandoff(io, profile, kind, profileArg, options);
+  if (!install || kind === 'etcdctl' || kind === 'dns') return printHandoff(io, kind, options, handoff);
+  const { installFiles, locateConsumer } = await import('./consumers.ts');
+  const { bundle, file: settings } = handoff;
+  const installed = await installFiles(
+    io,
+    { profile, kind, bundle, settings, ...locateConsumer(profile, kind) },
+    options,
+  );
+  printHandoff(io, kind, options, { ...handoff, installed });
+  return installed.ok ? EXIT.ok : EXIT.failed;
+}
+
+function assertOptionsFit(kind: HandoffKind, options: HandoffOptions): void {
+  const { install, user, bundle, client, member, installHosts, remove } = options;
+  const refuse = (what: string, next: string): never => {
+    throw new WizardError('usage', what, { next: [next] });
+  };
+  if (user !== undefined && !install) refuse(t`--user belongs to --install.`, t`Give both: --install --user pi`);
+  if (member !== undefined && install)
+    refuse(t`--member prints a file, --install copies others.`, t`Give one of them.`);
+  if (kind === 'etcdctl' && install && client !== undefined && user === undefined)
+    refuse(t`--client with --install needs --user.`, t`Say who is to read it: --install --user pi --client root`);
+  if (remove && !installHosts) refuse(t`--remove belongs to --install-hosts.`, t`Give both: --install-hosts --remove`);
+  if (bundle === '') refuse(t`--bundle needs a folder.`, t`Name the folder that "certs export --out" wrote.`);
+  if (client === '') refuse(t`--client needs a name.`, t`Name a client of the profile.`);
+}
+
+interface Handoff extends Rendered {
+  bundle?: Bundle;
+  checked?: CheckResult;
+  /** The result of the check, which comes before the instructions. */
+  checkNotes?: string[];
+  installed?: InstallResult;
+}
+
+function printHandoff(io: CommandIo, kind: HandoffKind, { format }: HandoffOptions, handoff: Handoff): number {
+  const { content, notes, bundle, checked, checkNotes = [], installed } = handoff;
+  if (io.flags.json) {
+    const { client, files } = bundle?.credentials ? bundle : {};
+    io.out(formatJsonLine({ kind, format, content, client, files, checked, installed, notes }));
+    return EXIT.ok;
+  }
+  if (content !== '') io.out(clean(content), 'as-is');
+  // Not on a terminal, so a shell probably evaluates it, as the notes would advise.
+  const isRead = kind === 'etcdctl' && format === 'env' && !io.stdout.isTTY;
+  const after = isRead ? [t`A shell that has read this can use it:`, '  etcdctl member list'] : notes;
+  for (const line of [...(installed ? [] : checkNotes), ...after]) io.err(cleanLine(line));
+  return EXIT.ok;
+}
+
+export async function renderForApp(
+  io: CommandIo,
+  kind: HandoffKind,
+  name: string,
+  options: HandoffOptions,
+): Promise<Rendered> {
+  const { profile } = await openProfile(io, name);
+  const { content, notes, checkNotes = [] } = await renderHandoff(io, profile, kind, quote(name), options);
+  return { content, notes: [...checkNotes, ...notes].map((line) => nameProgram(line)) };
+}
+
+async function renderHandoff(
+  io: CommandIo,
+  profile: Profile,
+  kind: HandoffKind,
+  profileArg: string,
+  options: HandoffOptions,
+): Promise<Handoff> {
+  const { check, format, install, ptr } = options;
+  if (kind === 'dns') return renderDns({ profile, profileArg, format: format as (typeof FORMATS.dns)[number], ptr });
+  const bundle = await findBundle(io, profile, profileArg, kind, options);
+  const { client, files, credentials } = bundle;
+  const isPlain = kind === 'prometheus' && hasPlainMetrics(profile);
+  const checkFrom = () =>
+    isPlain ? checkMetrics(profile) : credentials && checkFromController(io, profile, credentials);
+  const checked = check ? await checkFrom() : undefined;
+  const state = new ClusterState(io.paths.state, profile.name);
+  const { resolved } = await state.read();
+  const hasLogin =
+    kind === 'patroni' && profile.certificates.clients.some((each) => each.commonName === client && each.anonymous);
+  const recorded = Object.values(resolved?.versions ?? {}).sort(compareVersions)[0];
+  const rendered = (RENDER[kind] as (input: HandoffInput) => Rendered)({
+    profile,
+    profileArg,
+    format: format as HandoffInput['format'],
+    endpoints: listMembers(profile).map(({ clientUrl }) => clientUrl),
+    client,
+    files,
+    version: checked?.version ?? recorded,
+    ...(hasLogin && {
+      password: { text: await state.clients.readPassword(client), path: state.clients.getPasswordPath(client) },
+    }),
+    isInstalled: install,
+  });
+  if (isPlain) return { ...rendered, checked, checkNotes: checked && formatMetricsCheck(t`here`, checked) };
+  return { ...rendered, bundle, checked, checkNotes: check ? formatCheck(bundle, profileArg, checked) : [] };
+}
+
+function formatCheck({ client, why, next }: Bundle, profileArg: string, checked?: CheckResult): string[] {
+  if (checked === undefined) return [t`Not checked: ${why}`, ...next.map((line) => `  ${line}`)];
+  const { answered, total, problems, viaSsh, unknownNames = [] } = checked;
+  return [
+    t`Checked from here: ${answered} of ${total} ${total === 1 ? t`endpoint answers` : t`endpoints answer`} with these files (client ${client}).`,
+    ...problems.map(({ name, error }) => `  ${name}: ${error}`),
+    ...(viaSsh.length > 0
+      ? [t`  ${viaSsh.join(', ')}: through the host’s SSH connection; there is no direct way from this computer.`]
+      : []),
+    ...(unknownNames.length > 0
+      ? [
+          t`  But this computer does not know ${formatList(unknownNames)}: nothing here can use these endpoints yet. Add the names:`,
+          `  etcd-wizard handoff dns ${profileArg} | sudo tee -a /etc/hosts`,
+        ]
+      : []),
+  ];
+}

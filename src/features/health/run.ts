@@ -1,0 +1,82 @@
+/** `health`: the live pane, or one sample with an exit code for scripts. */
+
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { quote } from '../../base/quote.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { canUseInk } from '../../frontends/run.ts';
+import { formatHealth } from '../../frontends/text.ts';
+import { isLeaderless, lookPastElection } from '../../health/election.ts';
+import type { TargetFlags } from '../../health/target.ts';
+import type { ClusterHealth, HealthSource } from '../../health/types.ts';
+import { openProfile } from '../../profile/store.ts';
+import { chooseProfile } from '../../runner/choose-profile.ts';
+import { openProfileHealth } from '../../runner/health-source.ts';
+import { watchHealth } from '../../runner/watch-health.ts';
+
+export interface HealthOptions extends TargetFlags {
+  watch?: boolean;
+  once?: boolean;
+  interval: number;
+}
+
+const EXIT_BY_STATE: Record<ClusterHealth['state'], number> = {
+  healthy: EXIT.ok,
+  degraded: EXIT.degraded,
+  'no-quorum': EXIT.failed,
+  unknown: EXIT.unknown,
+};
+
+/** @returns 0 healthy, 3 degraded, 1 no quorum, 6 could not check; 0 after closing the pane */
+export async function runHealth(io: CommandIo, name: string | undefined, options: HealthOptions): Promise<number> {
+  let source: HealthSource;
+  try {
+    source = await openHealthSource(io, name, options);
+  } catch (thrown) {
+    // Scripts that read `state` get one, with the reason.
+    if (!io.flags.json || !(thrown instanceof WizardError) || thrown.code !== 'not-looked') throw thrown;
+    io.out(formatJsonLine({ state: 'unknown', members: [], ...thrown.toJSON() }));
+    return thrown.exitCode;
+  }
+  try {
+    if (!options.once && (await canUseInk(io))) {
+      const { openHealthPane } = await import('../../frontends/ink/open.ts');
+      await openHealthPane(io, source, options.interval * 1000);
+      return EXIT.ok;
+    }
+    if (options.watch) return await watchAsText(io, source, options.interval);
+    const look = await lookPastElection(() => source.sample(), isLeaderless, io.signal);
+    printHealth(io, look);
+    return EXIT_BY_STATE[look.state];
+  } finally {
+    source.close();
+  }
+}
+
+/** Prints a table (with --json one document per line) every interval until interrupted. */
+async function watchAsText(io: CommandIo, source: HealthSource, interval: number): Promise<number> {
+  let code: number = EXIT.unknown;
+  await watchHealth(source, interval * 1000, io.signal, (look) => {
+    code = EXIT_BY_STATE[look.state];
+    printHealth(io, look);
+  });
+  return code;
+}
+
+function printHealth(io: CommandIo, look: ClusterHealth): void {
+  if (io.flags.json) io.out(formatJsonLine(look));
+  else for (const line of formatHealth(look)) io.out(line);
+}
+
+async function openHealthSource(
+  io: CommandIo,
+  given: string | undefined,
+  options: HealthOptions,
+): Promise<HealthSource> {
+  const name = await chooseProfile(io, 'health', given, options);
+  if (name !== undefined) return openProfileHealth(io, (await openProfile(io, name)).profile, quote(name));
+  const { readTarget } = await import('../../health/target.ts');
+  const { endpoints, credentials } = await readTarget(options, io.environment);
+  const { createHealthSource } = await import('../../health/watch.ts');
+  return createHealthSource({ title: endpoints[0]?.name ?? 'etcd', endpoints, credentials });
+}

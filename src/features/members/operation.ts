@@ -1,0 +1,67 @@
+/** Changes of a cluster's members, as a run makes them. */
+
+import { unique } from '../../base/unique.ts';
+import type { Operation } from '../../engine/options.ts';
+import type { UnfinishedOperation } from '../../plan/controller-state.ts';
+import { adviseLogins } from '../../runner/advise-logins.ts';
+import { dropConsents } from '../../state/rebuild-command.ts';
+import type { MemberChange } from './plan.ts';
+import { planMemberChange } from './plan.ts';
+import { settleMembers } from './settle.ts';
+import { MEMBER_STEPS, setOldAddress } from './steps.ts';
+import { MEMBER_UPDATE } from './update.ts';
+
+/** One member leaves, joins, or is replaced. */
+export function createMemberChange(request: MemberChange): Operation {
+  const { command, leaves, joins, leavingId, retires, formerUrls, skipped } = request;
+  return {
+    command,
+    allowed: {
+      postpones: true,
+      interrupts: true,
+      leaving: leavingId,
+      joining: joins,
+      off: skipped,
+      takeOverCommand: command,
+    },
+    plan: planMemberChange(request),
+    formerHost: retires,
+    formerUrls,
+    journal: {
+      kind: 'members',
+      members: unique([leaves?.name, joins].filter((name) => name !== undefined)),
+      decided: { formerUrls, ...(leavingId !== undefined && { leavingId }), ...(retires && { retires }) },
+    },
+    open: async (state) => createMemberChange(continueChange(request, await state.operations.read())),
+    async settle(run, transports) {
+      const { hosts, ...decided } = await settleMembers(run, request, transports);
+      return { ...run, profile: { ...run.profile, hosts }, operation: createMemberChange({ ...request, ...decided }) };
+    },
+    steps: MEMBER_STEPS,
+    conclude: async ({ profile }) => (leaves ? adviseLogins(profile, leaves.name) : []),
+  };
+}
+
+/** Members keep their data and get the peer URLs of the profile. */
+export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'formerUrls'>): Operation => ({
+  command: request.command,
+  allowed: { postpones: true, interrupts: true, peerUrls: 'profile', takeOverCommand: request.command },
+  plan: MEMBER_UPDATE,
+  formerUrls: request.formerUrls,
+  journal: { kind: 'addresses', members: [], decided: { formerUrls: request.formerUrls } },
+  open: async (state) => createMemberUpdate(continueChange(request, await state.operations.read())),
+  steps: { 'old-address': setOldAddress },
+});
+
+/**
+ * The change as its first run decided it. The profile has the new hosts by now, so that the same command could no longer tell which
+ * member leaves, and on which host etcd is taken down.
+ */
+export function continueChange<T extends { command: string }>(
+  request: T,
+  operations: readonly UnfinishedOperation[],
+): T & Partial<UnfinishedOperation['decided'] & { continues: true }> {
+  const wanted = dropConsents(request.command);
+  const begun = operations.find(({ command }) => dropConsents(command) === wanted);
+  return begun === undefined ? request : { ...request, ...begun.decided, continues: true };
+}

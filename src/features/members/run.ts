@@ -1,0 +1,138 @@
+/** `member add`, `member remove`, `member replace` and `member update`. */
+
+import { isDeepStrictEqual } from 'node:util';
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
+import { listMembers } from '../../etcd/members.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { readProfile } from '../../profile/read.ts';
+import { writeProfile } from '../../profile/rewrite.ts';
+import type { Profile, ProfileFile, ProfileHost } from '../../profile/schema.ts';
+import type { LoadedProfile } from '../../profile/store.ts';
+import type { ConvergeRequest } from '../../runner/converge.ts';
+import { createOwnFileError } from '../../runner/own-file-error.ts';
+import { type Change, editHosts, type Verb } from './edit.ts';
+import { createMemberChange, createMemberUpdate } from './operation.ts';
+import { BEFORE } from './plan.ts';
+
+export interface MemberOptions {
+  verb: Verb;
+  /** Absent: the hosts stay as the profile has them. */
+  member: string | undefined;
+  /** Also as user@address:port; `update` takes several. */
+  address?: string | string[];
+  dnsName?: string;
+  /** Of the new member. */
+  name?: string;
+  takeOver?: string[];
+  despiteFaults?: boolean;
+}
+
+/** One address belongs to the member that is named, others say to which: `pi1=10.0.12.1`. @throws WizardError `usage` */
+function readAddresses(name: string | undefined, given: readonly string[]): Pick<Change, 'address' | 'addresses'> {
+  if (name !== undefined && given.every((each) => !each.includes('='))) return { address: given.at(-1) };
+  const pairs = given.map((each): [string, string] => {
+    const [host = '', address] = each.split(/=(.*)/);
+    if (address !== undefined) return [host, address];
+    throw new WizardError('usage', t`Whose address ${each} is cannot be told.`, {
+      next: [t`Name the member, too:`, `--address pi1=${each}`],
+    });
+  });
+  return { addresses: Object.fromEntries(pairs) };
+}
+
+/** The profile as it will be, who leaves and who joins. @throws WizardError `bad-input`, `bad-profile` */
+export async function buildRequest(
+  _io: CommandIo,
+  loaded: LoadedProfile,
+  reference: string,
+  { verb, member, address = [], dnsName, name: other, takeOver = [], despiteFaults: acceptsFaults }: MemberOptions,
+): Promise<ConvergeRequest> {
+  const change = {
+    verb,
+    name: member,
+    ...readAddresses(member, [address].flat()),
+    dnsName,
+    newName: verb === 'replace' ? other : undefined,
+  };
+  const { name = '', newName = name } = change;
+  const profileArg = quote(reference);
+  const edit = (file: ProfileFile): ProfileFile => ({ ...file, hosts: editHosts(file.hosts, change, profileArg) });
+  const file = edit(loaded.file);
+  const former = loaded.profile.hosts.find((host) => host.name === name);
+  if (file.hosts.length === 0)
+    throw new WizardError('bad-input', t`${name} is the only member of ${loaded.profile.name}.`, {
+      why: t`Without it there is no cluster.`,
+      next: [t`Add another member first:`, `etcd-wizard member add ${profileArg} NAME --address IP`],
+    });
+  const { profile } = readProfile(writeProfile(file), t`${loaded.profile.name} with this change`);
+  assertSameAddressing(loaded.profile, profile, newName);
+  if (!loaded.stored && !isDeepStrictEqual(file, loaded.file))
+    throw createOwnFileError(loaded, [
+      t`Write these hosts into it, then run the same command again:`,
+      ...file.hosts.map((host) => `  - ${JSON.stringify(host)}`),
+    ]);
+  const command = formatCommand(reference, change, takeOver);
+  const request = { profile: { ...loaded, profile }, profileName: reference, takeOver };
+  const formerUrls = listMembers(loaded.profile).map(({ clientUrl }) => clientUrl);
+  if (verb === 'update')
+    return {
+      ...request,
+      operation: createMemberUpdate({ formerUrls, command }),
+      edit: { apply: edit, when: 'signed' },
+    };
+  const [identity] = former ? listMembers({ ...loaded.profile, hosts: [former] }) : [];
+  const joins = verb === 'remove' ? undefined : newName;
+  const retires = former && findRetiring(former, profile, verb);
+  const operation = createMemberChange({
+    ...(verb !== 'add' && { leaves: identity ?? { name } }),
+    ...(joins !== undefined && { joins }),
+    ...(retires && { retires }),
+    formerUrls,
+    command: acceptsFaults ? `${command} --despite-faults` : command,
+    ...(acceptsFaults && { acceptsFaults }),
+  });
+  return {
+    ...request,
+    operation,
+    // A removed host stays in the profile until the end, so that an interrupted run can be continued there.
+    edit: { apply: edit, when: verb === 'remove' ? 'verified' : 'signed' },
+  };
+}
+
+/** The former host, unless the newcomer uses it. It may have the newcomer's name. */
+function findRetiring(former: ProfileHost, { hosts }: Profile, verb: Verb): ProfileHost | undefined {
+  if (verb === 'add' || hosts.some(({ address }) => address === former.address)) return undefined;
+  return hosts.some(({ name }) => name === former.name) ? { ...former, name: former.name + BEFORE } : former;
+}
+
+/** By default a cluster uses names if all hosts have one. A host without would change the addresses of all others. */
+function assertSameAddressing(before: Profile, after: Profile, name: string): void {
+  if (before.addressing === after.addressing) return;
+  throw new WizardError(
+    'bad-input',
+    t`${name} needs a DNS name: the members of ${before.name} know each other by names.`,
+    {
+      next: [t`Give it with --dns-name NAME.`],
+    },
+  );
+}
+
+const formatCommand = (
+  reference: string,
+  { verb, name, address, addresses = {}, dnsName, newName }: Change,
+  takeOver: string[],
+) =>
+  quoteAll([
+    'etcd-wizard',
+    'member',
+    verb,
+    reference,
+    ...(name === undefined ? [] : [name]),
+    ...(address === undefined ? [] : ['--address', address]),
+    ...Object.entries(addresses).flatMap((pair) => ['--address', pair.join('=')]),
+    ...(dnsName === undefined ? [] : ['--dns-name', dnsName]),
+    ...(newName === undefined ? [] : ['--name', newName]),
+    ...takeOver.flatMap((host) => ['--take-over', host]),
+  ]);

@@ -1,0 +1,139 @@
+/** Prepares a change of the cluster's members: who leaves, whether the quorum allows it, and which hosts take part. */
+
+import { WizardError } from '../../base/errors.ts';
+import { formatList, pluralize } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { observeMembers } from '../../engine/gather.ts';
+import type { ConvergeOptions } from '../../engine/options.ts';
+import { requireMemberAccess } from '../../engine/prove.ts';
+import { type EtcdMember, findListed, formatMemberId, getQuorum, listMembers } from '../../etcd/members.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import type { ObservedCluster } from '../../plan/input.ts';
+import type { Profile, ProfileHost } from '../../profile/schema.ts';
+import type { MemberChange } from './plan.ts';
+import { describeQuorum } from './plan.ts';
+
+/**
+ * @returns the hosts that take part: no other host that is not a member yet, and for a removal none that is down
+ * @throws WizardError `quorum` if the cluster would lose its quorum, or has none
+ */
+export async function settleMembers(
+  options: ConvergeOptions,
+  request: MemberChange,
+  transports: ReadonlyMap<string, Transport>,
+): Promise<{ hosts: ProfileHost[] } & Pick<MemberChange, 'leavingId' | 'leavingServes' | 'skipped'>> {
+  const { profile, state, signal } = options;
+  const observed = await observeMembers(profile, {
+    ...(await requireMemberAccess(profile, state)),
+    transports,
+    signal,
+  });
+  if (observed === undefined || observed.serving.length === 0) throw createQuorumError(options, observed);
+  const leaving = request.continues
+    ? observed.members.find(({ id }) => id === request.leavingId)
+    : findLeaving(request, observed.members, profile);
+  if (!leaving && !request.joins && !request.retires && !request.continues)
+    throw createUnknownMemberError(options, request, observed);
+  assertQuorumStays(options, request, observed, leaving);
+  const members = observed.members.filter((each) => each !== leaving);
+  const taking = listMembers(profile).filter(
+    (member) => member.name === request.joins || findListed(members, member) !== undefined,
+  );
+  const takesPart = ({ name }: { name: string }) => transports.has(name) && observed.serving.includes(name);
+  const skipped = request.joins === undefined ? taking.flatMap((each) => (takesPart(each) ? [] : [each.name])) : [];
+  const hosts = profile.hosts.filter(
+    ({ name }) => taking.some((member) => member.name === name) && !skipped.includes(name),
+  );
+  return {
+    hosts,
+    ...(skipped.length > 0 && { skipped }),
+    ...(leaving && { leavingId: leaving.id, leavingServes: observed.serving.includes(leaving.name) }),
+  };
+}
+
+/**
+ * A successor of the same name that has not been promoted yet is not the one that leaves: an earlier run was interrupted. A learner at
+ * another address is, since its host died while it joined.
+ */
+export function findLeaving(
+  { leaves, joins }: Pick<MemberChange, 'leaves' | 'joins'>,
+  members: readonly EtcdMember[],
+  profile: Profile,
+): EtcdMember | undefined {
+  if (leaves === undefined) return undefined;
+  const found = findListed(members, leaves) ?? members.find(({ id }) => formatMemberId(id) === leaves.name);
+  const successor = listMembers(profile).find(({ name }) => name === joins);
+  const isJoining = found?.isLearner || found?.name === '';
+  return isJoining && successor && found.peerUrls.includes(successor.peerUrl) ? undefined : found;
+}
+
+const createUnknownMemberError = (
+  { profile }: ConvergeOptions,
+  { leaves }: MemberChange,
+  { members }: ObservedCluster,
+): WizardError =>
+  new WizardError('bad-input', t`${profile.name} has no member ${leaves?.name ?? ''}.`, {
+    next: [t`Its members are: ${formatList(members.map(({ name, id }) => name || formatMemberId(id)))}.`],
+  });
+
+function createQuorumError(
+  { profile, profileName }: ConvergeOptions,
+  observed: ObservedCluster | undefined,
+): WizardError {
+  return new WizardError('quorum', t`The members of ${profile.name} cannot be changed now.`, {
+    step: 'membership',
+    why: t`${observed === undefined ? t`No member answers.` : t`Members answer, but do not agree on a leader.`} Every change of members needs the agreement of more than half of them.`,
+    next: [t`Bring members up again, or see what is wrong:`, `etcd-wizard doctor ${quote(profileName)}`],
+  });
+}
+
+function assertQuorumStays(
+  { profile, profileName }: ConvergeOptions,
+  { joins }: MemberChange,
+  { members, serving }: ObservedCluster,
+  leaving: EtcdMember | undefined,
+): void {
+  const others = members.filter((each) => each !== leaving && !each.isLearner && each.name !== joins);
+  const silent = others.filter(({ name }) => !serving.includes(name));
+  const names = formatList(silent.map(({ name, id }) => name || formatMemberId(id)));
+  const fail = (what: string, why: string, next: string[]) => {
+    throw new WizardError('quorum', what, { step: 'membership', why, next });
+  };
+  const learner = members.find((each) => each.isLearner && each !== leaving);
+  const known = learner && listMembers(profile).find(({ peerUrl }) => learner.peerUrls.includes(peerUrl))?.name;
+  if (learner !== undefined && joins !== undefined && joins !== (learner.name || known)) {
+    const name = learner.name || known || formatMemberId(learner.id);
+    fail(
+      t`${joins} cannot join now: ${name} has not finished joining.`,
+      t`One member joins at a time. Another run may be at it; if its host died, it can be taken out.`,
+      [t`Wait for that run, or take it out:`, `etcd-wizard member remove ${quote(profileName)} ${quote(name)}`],
+    );
+  }
+  const bringUp = [t`Bring the other members up first:`, `etcd-wizard health ${quote(profileName)}`];
+  if (leaving !== undefined && others.length === 0)
+    fail(
+      t`${leaving.name} is the only member of ${profile.name}.`,
+      joins === undefined ? t`Without it there is no cluster.` : t`Without it the data is gone.`,
+      [
+        t`Add another member first, then take this one out:`,
+        `etcd-wizard member add ${quote(profileName)} NAME --address IP`,
+      ],
+    );
+  if (leaving !== undefined && others.length - silent.length < getQuorum(others.length))
+    fail(
+      t`Without ${leaving.name || t`this member`} ${profile.name} would lose its majority.`,
+      t`Then ${describeQuorum(others.length)}; but ${names} ${pluralize(silent.length, t`does`, t`do`)} not serve.`,
+      bringUp,
+    );
+  if (joins !== undefined && silent.length > 0)
+    fail(
+      t`${joins} cannot join now: ${names} ${pluralize(silent.length, t`does`, t`do`)} not serve.`,
+      t`A new member joins only while all others serve. etcd itself refuses it otherwise before 3.5.30 and 3.6.11.`,
+      [
+        ...bringUp,
+        t`Or take out those that are gone for good:`,
+        `etcd-wizard member remove ${quote(profileName)} NAME`,
+      ],
+    );
+}

@@ -1,0 +1,93 @@
+/** The actions by which a member leaves or joins, through the cluster's API. */
+
+import { t } from '../../base/language.ts';
+import { getTransport } from '../../engine/apply/context.ts';
+import { changeMembership } from '../../engine/apply/members.ts';
+import { runScript } from '../../engine/apply/run-on.ts';
+import { getHealthTarget } from '../../engine/apply/start.ts';
+import type { ApplyContext, Operation } from '../../engine/options.ts';
+import { findListed } from '../../etcd/members.ts';
+import { transferLeadership } from '../../health/change.ts';
+import { sampleCluster } from '../../health/wait.ts';
+import { OLD_ADDRESSES_FILE } from '../../plan/questions.ts';
+import type { ActionOf } from '../../plan/types.ts';
+import SCRIPT from './wait-for-member.sh';
+
+async function removeMember(context: ApplyContext, action: ActionOf<'member-remove'>): Promise<void> {
+  if (action.clientUrl !== undefined) await handLeadershipOver(context, action, action.clientUrl);
+  await changeMembership(
+    context,
+    action,
+    t`${action.host} could not be taken out of the cluster.`,
+    async (client, members) => {
+      if (members.some(({ id }) => id === action.memberId)) await client.removeMember(action.memberId);
+    },
+  );
+}
+
+/** Without a leader writes wait for an election, a second or more; a leader that names its successor is followed at once. */
+async function handLeadershipOver(
+  context: ApplyContext,
+  { host, memberId }: ActionOf<'member-remove'>,
+  clientUrl: string,
+): Promise<void> {
+  const target = await getHealthTarget(context);
+  const { members } = await sampleCluster(target);
+  const follower = members.find(
+    ({ role, sample }) => role === 'follower' && sample.quorumRead && sample.leaderId === memberId,
+  )?.sample.memberId;
+  if (follower === undefined) return;
+  const leader = { ...target, members: [{ name: host, clientUrl }] };
+  await transferLeadership(leader, { from: memberId, to: follower }, context.signal);
+}
+
+const addMember = (context: ApplyContext, action: ActionOf<'member-add'>): Promise<void> =>
+  changeMembership(
+    context,
+    action,
+    t`${action.host} could not be announced to the cluster.`,
+    async (client, members) => {
+      if (!members.some(({ peerUrls }) => peerUrls.includes(action.peerUrl))) await client.addLearner([action.peerUrl]);
+    },
+  );
+
+const promoteMember = (context: ApplyContext, action: ActionOf<'member-promote'>): Promise<void> =>
+  changeMembership(context, action, t`${action.host} did not get its vote.`, async (client, members) => {
+    const learner = findListed(members, { name: action.host, peerUrl: action.peerUrl });
+    if (learner?.isLearner) await client.promoteMember(learner.id);
+  });
+
+export const MEMBER_STEPS: Operation['steps'] = {
+  'member-add': addMember,
+  'member-promote': promoteMember,
+  'member-remove': removeMember,
+};
+
+/** Longer than TimeoutStopSec of the unit. */
+const STOP_MS = 90_000;
+
+export async function setOldAddress(
+  context: ApplyContext,
+  { host, device, own = '', source, peers, stops }: ActionOf<'old-address'>,
+): Promise<void> {
+  const isChanged = context.touched.has(host);
+  if (stops) await context.service.stop(getTransport(context, host), { timeoutMs: STOP_MS, signal: context.signal });
+  await runScript(context, host, SCRIPT, {
+    args: [OLD_ADDRESSES_FILE, device, own, source, ...peers.map(({ before, now }) => `${before},${now}`)],
+    step: t`old address`,
+    what: t`the old addresses cannot be used for the time of the change`,
+    explain: (output) =>
+      output.includes('@taken')
+        ? t`Another device answers at ${own}.`
+        : output.includes('@apart')
+          ? t`A router is between the members, and it does not know their old addresses.`
+          : t`Even root may not change its addresses, as in some containers.`,
+    next: [
+      t`Nothing is lost. Give the hosts their old addresses back, in the router’s DHCP settings or where their network is set up, and put`,
+      t`these into the profile again: then the cluster works as before. After that, move one host at a time.`,
+    ],
+  }).catch((thrown: unknown) => {
+    if (!isChanged) context.touched.delete(host);
+    throw thrown;
+  });
+}

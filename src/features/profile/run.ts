@@ -1,0 +1,227 @@
+/** `profile list/show/validate/path/delete/import/export`. Functions return exit codes. */
+
+import { resolve } from 'node:path';
+import { stringify } from 'yaml';
+import { clean, cleanLine } from '../../base/clean.ts';
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { formatCount } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { readRegularFile } from '../../base/regular-file.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { formatTable } from '../../frontends/text.ts';
+import { type CheckedProfile, checkProfile, formatProblem } from '../../profile/read.ts';
+import { refuseSecrets } from '../../profile/secret-fields.ts';
+import { formatValue, HIDDEN_VALUE } from '../../profile/shown-value.ts';
+import { isPath, type LoadedProfile, ProfileStore } from '../../profile/store.ts';
+import { confirmAction, reportDeclined } from '../../runner/confirm.ts';
+import { readIfExists, writeAtomic } from '../../state/files.ts';
+import { explainOtherPack, isPacked, MAX_PACKED_BYTES } from '../../state/pack.ts';
+import { describeDeletion } from '../../wizard/profile-text.ts';
+import { listReach } from './reach.ts';
+
+/** What these commands need of a {@link CommandIo}. */
+export type ProfileIo = Pick<
+  CommandIo,
+  'out' | 'err' | 'flags' | 'paths' | 'interactive' | 'stdin' | 'stderr' | 'signal' | 'environment'
+>;
+
+export interface ExportOptions {
+  answers?: boolean;
+  withState?: boolean;
+  passphraseFile?: string;
+}
+
+const openStore = (io: ProfileIo): ProfileStore => new ProfileStore(io.paths.config);
+
+/** @returns 0 */
+export async function listProfiles(io: ProfileIo): Promise<number> {
+  const profiles = await openStore(io).list();
+  if (io.flags.json) io.out(formatJsonLine({ profiles }));
+  else if (profiles.length === 0) io.err(t`No profile is saved yet. Make one: etcd-wizard new`);
+  else
+    for (const line of formatTable(
+      profiles.map(({ name, hosts, topology, problem }) => [
+        name,
+        problem === undefined
+          ? `${formatCount(hosts, 'host')}, ${topology === 'stacked' ? t`stacked` : t`external`}`
+          : t`cannot be used: ${cleanLine(problem)}`,
+      ]),
+    ))
+      io.out(line);
+  return EXIT.ok;
+}
+
+/** Prints the file; with --json the profile with all defaults. @returns 0 */
+export async function showProfile(io: ProfileIo, reference: string): Promise<number> {
+  const { profile, text } = await openStore(io).load(reference);
+  io.out(io.flags.json ? formatJsonLine(profile) : clean(text).trimEnd(), 'as-is');
+  return EXIT.ok;
+}
+
+/** Reports all problems. @returns 0 or 65 */
+export async function validateProfile(io: ProfileIo, reference: string): Promise<number> {
+  const store = openStore(io);
+  const { path, stored } = store.resolve(reference);
+  const text = await store.text(reference);
+  const checked = checkText(io, text, path);
+  if (checked === undefined) return EXIT.badInput;
+  if (checked.ok && stored) await store.load(reference);
+  if (io.flags.json) {
+    const problems = checked.ok
+      ? []
+      : checked.problems.map(({ field, value, expected, line, isUnknown }) => ({
+          field,
+          value: value === undefined ? null : isUnknown ? HIDDEN_VALUE : formatValue(field, value),
+          expected,
+          line,
+        }));
+    io.out(formatJsonLine({ valid: checked.ok, path, problems }));
+  } else if (checked.ok)
+    io.out(
+      t`${cleanLine(path)} is a valid profile: ${checked.read.profile.name}, ${formatCount(checked.read.profile.hosts.length, 'host')}.`,
+    );
+  else for (const problem of checked.problems) io.out(formatProblem(problem));
+  return checked.ok ? EXIT.ok : EXIT.badInput;
+}
+
+/** With --json, invalid YAML is reported in the same shape as invalid fields. @throws WizardError without --json */
+function checkText(io: ProfileIo, text: string, path: string): CheckedProfile | undefined {
+  try {
+    return checkProfile(text, path);
+  } catch (thrown) {
+    if (!io.flags.json || !(thrown instanceof WizardError)) throw thrown;
+    io.out(formatJsonLine({ valid: false, path, problems: [], ...thrown.toJSON() }));
+    return undefined;
+  }
+}
+
+/** Where it lies. @returns 0 */
+export async function showProfilePath(io: ProfileIo, reference: string): Promise<number> {
+  const store = openStore(io);
+  await store.text(reference);
+  const found = store.resolve(reference).path;
+  io.out(io.flags.json ? formatJsonLine({ path: found }) : found);
+  return EXIT.ok;
+}
+
+/** Hosts, certificates and the CA stay. @returns 0, also if declined */
+export async function deleteProfile(io: ProfileIo, name: string): Promise<number> {
+  const store = openStore(io);
+  if (!(await store.has(name))) await store.load(name);
+  const { what, question } = describeDeletion(name);
+  io.err(what);
+  if (!(await confirmAction(io, question))) return reportDeclined(io);
+  const deleted = await store.delete(name);
+  await (await import('../certs/timer.ts')).removeTimer(io, name);
+  io.out(io.flags.json ? formatJsonLine({ deleted }) : t`Deleted ${deleted}`);
+  return EXIT.ok;
+}
+
+/** Saves a checked file with its comments, after showing what it would contact. @returns 0, also if declined */
+export async function importProfile(
+  io: ProfileIo,
+  file: string,
+  options: { name?: string; passphraseFile?: string } = {},
+): Promise<number> {
+  const store = openStore(io);
+  // What cannot be read is explained below.
+  const { bytes } = await readRegularFile(file, MAX_PACKED_BYTES).catch(() => ({ bytes: undefined }));
+  if (bytes && isPacked(bytes)) return importPackedFile(io, store, { bytes, path: file, ...options });
+  const why = bytes && explainOtherPack(bytes);
+  if (why !== undefined) throw new WizardError('bad-input', t`${cleanLine(file)} cannot be unpacked.`, { why });
+  const loaded = await store.load(isPath(file) ? file : `./${file}`);
+  refuseSecrets(loaded.file);
+  const name = options.name ?? loaded.profile.name;
+  store.path(name);
+  for (const line of listReach(loaded)) io.err(line);
+  if (!(await confirmAction(io, t`Save it as ${name}?`))) return reportDeclined(io);
+  const saved = await store.saveText(loaded.text, loaded.path, name);
+  return reportSaved(io, name, saved);
+}
+
+async function importPackedFile(
+  io: ProfileIo,
+  store: ProfileStore,
+  { bytes, path, name, passphraseFile }: { bytes: Buffer; path: string; name?: string; passphraseFile?: string },
+): Promise<number> {
+  const [{ openPacked, savePacked }, { describeState }] = await Promise.all([
+    import('./pack.ts'),
+    import('./packed-state.ts'),
+  ]);
+  const packed = await openPacked(io, store, { bytes, path, passphraseFile });
+  if (name !== undefined && name !== packed.name)
+    throw new WizardError('usage', t`This cluster keeps its name, ${packed.name}.`, {
+      why: t`Its hosts know it by that name. Nothing was saved.`,
+      next: [t`Leave out --name.`],
+    });
+  const { lines, isOther } = describeState(packed);
+  for (const line of [...listReach({ profile: packed.profile, path }), ...lines]) io.err(line);
+  if (isOther && !(await confirmAction(io, t`Shall that CA sign until then?`))) return reportDeclined(io);
+  if (!(await confirmAction(io, t`Save it as ${packed.name}?`))) return reportDeclined(io);
+  return reportSaved(io, packed.name, await savePacked(io, store, packed, path));
+}
+
+/** @returns 0 */
+export function reportSaved(io: Pick<CommandIo, 'out' | 'err' | 'flags'>, name: string, path: string): number {
+  if (io.flags.json) io.out(formatJsonLine({ name, path }));
+  else {
+    io.out(t`Saved ${path}`);
+    io.err(t`See what it would change: etcd-wizard plan ${name}`);
+  }
+  return EXIT.ok;
+}
+
+/**
+ * Writes the profile's text, or the answers that produce it, to a file (0600) or to standard output.
+ * @returns 0, also if replacing a file was declined
+ */
+export async function exportProfile(
+  io: ProfileIo,
+  reference: string,
+  file?: string,
+  options: ExportOptions = {},
+): Promise<number> {
+  const loaded = await openStore(io).load(reference);
+  if (options.withState) return exportPacked(io, loaded, file, options.passphraseFile);
+  if (options.passphraseFile !== undefined) io.err((await import('./pack.ts')).PASSPHRASE_UNUSED);
+  const text = options.answers ? await formatAnswers(io, loaded) : loaded.text;
+  if (file === undefined) {
+    io.out(io.flags.json ? formatJsonLine({ text }) : clean(text).trimEnd(), 'as-is');
+    return EXIT.ok;
+  }
+  const target = resolve(file);
+  const present = await readIfExists(target);
+  if (present !== undefined && present !== text && !(await confirmAction(io, t`Replace ${cleanLine(target)}?`)))
+    return reportDeclined(io);
+  if (present !== text) await writeAtomic(target, text, 0o600);
+  io.out(io.flags.json ? formatJsonLine({ path: target }) : target);
+  return EXIT.ok;
+}
+
+async function exportPacked(
+  io: ProfileIo,
+  loaded: LoadedProfile,
+  file = `${loaded.profile.name}.etcd-wizard`,
+  passphraseFile?: string,
+): Promise<number> {
+  const target = resolve(file);
+  // Another file under that name may be the only copy of something.
+  if ((await readIfExists(target)) !== undefined && !(await confirmAction(io, t`Replace ${cleanLine(target)}?`)))
+    return reportDeclined(io);
+  const { askPassphrase, writePacked } = await import('./pack.ts');
+  await writePacked(io, loaded, target, await askPassphrase(io, passphraseFile, true));
+  return EXIT.ok;
+}
+
+/** Answers for `new --answers`. Reports settings that no question covers. */
+async function formatAnswers(io: ProfileIo, { file }: LoadedProfile): Promise<string> {
+  const [{ buildAnswers }, { buildAnswersDocument }] = await Promise.all([
+    import('../../wizard/from-profile.ts'),
+    import('../../wizard/answers-document.ts'),
+  ]);
+  const { answers, dropped } = buildAnswers(file);
+  if (dropped.length > 0)
+    io.err(t`No question asks for these, so they are not in it: ${dropped.map(cleanLine).join(', ')}`);
+  return `# Answers for etcd-wizard: etcd-wizard new --answers FILE\n${stringify(buildAnswersDocument(answers))}`;
+}

@@ -1,0 +1,30 @@
+/** The command line of `plan` and `replay`. */
+
+import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import type { ReplayOptions } from './run.ts';
+
+export function addReplayCommands(program: CliCommand): void {
+  program
+    .command('plan')
+    .argument(...PROFILE)
+    .description('show what "replay" would do, and change nothing (exit code 0: nothing to do, 2: changes)')
+    .accessOptions()
+    .option('--diff', 'show how each file changes, line by line')
+    .examples('etcd-wizard plan homelab', 'etcd-wizard plan ./three-pis.yaml --diff')
+    .runs(async (io, profile: string, options: AccessOptions & { diff?: boolean }) =>
+      (await import('../operations.ts')).runOperation(io, 'replay', profile, { ...options, dryRun: true }),
+    );
+  program
+    .command('replay')
+    .argument(...PROFILE)
+    .description('make the hosts match the profile; safe to run again, also after an interruption')
+    .accessOptions()
+    .option('--dry-run', 'show the plan and stop')
+    .repeatableOption('--take-over <host>', 'move aside another etcd, or its data, found on this host')
+    .option('--encrypt-ca', 'protect the key of a new CA with a passphrase')
+    .examples('etcd-wizard replay homelab', 'etcd-wizard replay ./three-pis.yaml --yes --accept-new-host-keys')
+    .runs(async (io, profile: string, options: ReplayOptions & { dryRun?: boolean }) =>
+      (await import('../operations.ts')).runOperation(io, 'replay', profile, options),
+    );
+}

@@ -1,0 +1,218 @@
+/**
+ * Fixes that only the doctor requests, beyond the cluster's own files: clocks, foreign drop-ins that override the member's
+ * settings, folders that its user cannot enter, members that still run with older settings. A replay changes none of these. Pure.
+ */
+
+import { posix } from 'node:path';
+import { findTrueClock, getClockError } from '../../base/clocks.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
+import type { Remediation } from '../../doctor/fix/remediation.ts';
+import type { Operation } from '../../engine/options.ts';
+import { toVariableName } from '../../etcd/setting.ts';
+import { listHostsLines } from '../../handoff/dns.ts';
+import { editHostsFiles } from '../../handoff/hosts-file.ts';
+import { planAction } from '../../plan/action.ts';
+import { note, type PreflightFinding } from '../../plan/finding.ts';
+import { getAsidePath, listDropIns } from '../../plan/foreign.ts';
+import type { OperationPlan } from '../../plan/operation.ts';
+import { isLostAtBoot, leadsTo } from '../../plan/preflight/names.ts';
+import { getClockCommands } from '../../plan/preflight/time-service.ts';
+import { renderHostTexts } from '../../plan/texts.ts';
+import type { Action } from '../../plan/types.ts';
+import type { ClusterView, HostView } from '../../plan/view.ts';
+import { checkExtraArgs } from '../../profile/extra-args.ts';
+import { createRenewal } from '../certs/renew/operation.ts';
+
+export interface Fix {
+  /** Certificates only: those that are due, or all. */
+  renew?: 'due' | 'all';
+  /** Verified faults outside the cluster's own files. */
+  remediation?: Remediation;
+}
+
+/** @returns undefined for a replay */
+export const createFix = (profileName: string, { renew, remediation }: Fix): Operation | undefined =>
+  renew ? createRenewal(profileName, renew) : remediation && createRepair(profileName, remediation);
+
+const createRepair = (profileName: string, remediation: Remediation): Operation => ({
+  allowed: { replacesCaFiles: true, ...(remediation.peerTls && { peerUrls: 'https' }) },
+  plan: planRepair(remediation),
+  // A replay stops at peers without TLS.
+  ...(remediation.peerTls && { resume: `etcd-wizard doctor ${quote(profileName)} --fix` }),
+});
+
+const planRepair = (remediation: Remediation): OperationPlan => ({
+  unblock: (cluster, findings) => planObstaclesFirst(cluster, remediation, findings),
+  prepareHost: (cluster, view) => planMemberFixes(cluster, remediation, view),
+});
+
+/** Preflight stops at them: certificates issued by a wrong clock are wrong, too, and members dial each other by name. */
+const OBSTACLES: ReadonlySet<string> = new Set([
+  'clock-skew',
+  'name-unresolved',
+  'name-elsewhere',
+  'name-loopback',
+  'name-lost-at-boot',
+]);
+
+function planObstaclesFirst(cluster: ClusterView, remediation: Remediation, findings: readonly PreflightFinding[]) {
+  const others = findings.filter(({ id }) => !OBSTACLES.has(id));
+  if (others.some(({ severity }) => severity === 'stop')) return undefined;
+  const clocks = cluster.hosts.flatMap((view) => planClockFixes(cluster, remediation, view));
+  const names = cluster.hosts.flatMap((view) => planNameFixes(cluster, remediation, view));
+  const actions = [...clocks, ...names];
+  if (actions.length === 0) return undefined;
+  const listHosts = (steps: readonly Action[]) => steps.map(({ host }) => host);
+  const first = [
+    ...(clocks.length === 0
+      ? []
+      : [
+          note('clocks-first', listHosts(clocks), {
+            what: t`The clock of ${formatList(listHosts(clocks))} is set first.`,
+            why: t`With a wrong clock certificates are checked wrongly. All other steps are planned and shown afterwards.`,
+          }),
+        ]),
+    ...(names.length === 0
+      ? []
+      : [
+          note('names-first', listHosts(names), {
+            what: t`The members’ names are written on ${formatList(listHosts(names))} first.`,
+            why: t`Members dial each other by these names. All other steps are planned and shown afterwards.`,
+          }),
+        ]),
+  ];
+  return { findings: [...others, ...first], actions, unfinished: true as const };
+}
+
+function planClockFixes(cluster: ClusterView, { clocks }: Remediation, view: HostView): Action[] {
+  const { name, facts } = view;
+  const { service, unit, synchronised } = facts.clock;
+  if (!clocks.includes(name)) return [];
+  const off = getClockError(facts.clock, findTrueClock(cluster.hosts.map((each) => each.facts.clock)));
+  if (off === 0) return [];
+  const commands = [
+    // By the difference, which stays true until the plan is accepted.
+    ...(service === undefined || synchronised === false
+      ? [`date -s "@$(($(date +%s) + ${Math.round(-off / 1000)}))"`]
+      : []),
+    // The choice of a time service is left to the user.
+    ...((service ?? unit) === undefined ? [] : getClockCommands({ ...facts, privilege: 'root' })),
+  ];
+  return planAction('mend', name, {
+    id: `clock:${name}`,
+    title: t`set the clock, which is ${Math.round(Math.abs(off) / 1000)} s ${off < 0 ? t`behind` : t`ahead`}: ${commands.join('; ')}`,
+    why: t`Members and clients check certificates by their own clocks.`,
+    commands,
+  });
+}
+
+/** Opens folders that the member's user cannot enter, except those that directly contain files of this cluster. */
+function planFolderFixes(remediation: Remediation, { name, layout }: HostView): Action[] {
+  const own = new Set(layout.folders.map(({ path }) => path));
+  const used = [...own, layout.confFile, layout.certificateRoot];
+  const closed = remediation.closed.filter(
+    ({ host, path }) =>
+      host === name &&
+      path !== '/' &&
+      !HOME.test(path) &&
+      posix.normalize(path) === path &&
+      !own.has(path) &&
+      used.some((each) => each.startsWith(`${path}/`)),
+  );
+  return [...new Set(closed.map(({ path }) => path))].flatMap((path) => {
+    const command = quoteAll(['chmod', 'o+x', path]);
+    return planAction('mend', name, {
+      id: `passable:${name}:${path}`,
+      title: t`let users pass through ${path}: ${command}`,
+      why: t`The member’s user must pass it to reach its files; listing it stays as it is.`,
+      commands: [command],
+    });
+  });
+}
+
+/**
+ * Lines of /etc/hosts come before the answers of name servers, and etcd reads them without a restart. Once one host needs them, they are
+ * also written where the next boot would lose a name.
+ */
+function planNameFixes(cluster: ClusterView, { names = [] }: Remediation, view: HostView): Action[] {
+  const { input, hosts, profileArg } = cluster;
+  const isNeeded = hosts.some((target) =>
+    target.host.dnsNames.some(
+      (name) =>
+        (names.includes(view.name) && !leadsTo(target, view.facts.resolves[name])) ||
+        (names.length > 0 && isLostAtBoot(view, target, name)),
+    ),
+  );
+  const edits = isNeeded ? editHostsFiles(input.profile, view.facts, input.facts) : [];
+  if (edits.length === 0) return [];
+  return planAction('mend', view.name, {
+    id: `names:${view.name}`,
+    title: t`write the members’ addresses into ${formatList(edits.map(({ path }) => path))}: ${listHostsLines(input.profile.hosts).join(', ')}`,
+    why: t`The host must find each member by name, also after a reboot. Conflicting entries are commented out.`,
+    commands: [`etcd-wizard handoff dns ${profileArg} --install-hosts`],
+    writes: edits.map(({ before: _, ...file }) => file),
+  });
+}
+
+/** Home folders stay closed: the data should move elsewhere instead. */
+const HOME = /^(?:\/root|\/home|\/run\/user)(?:\/|$)/;
+
+/** Drop-ins that override a setting of this cluster's file. */
+function findOverridingDropIns(cluster: ClusterView, { effective }: Remediation, view: HostView): string[] {
+  const { layout, name } = view;
+  const given = effective[name];
+  const dropIns = listDropIns(view);
+  if (given === undefined || dropIns.length === 0) return [];
+  const { variables } = renderHostTexts(cluster, view);
+  const values = new Map(given.map(({ flag, value, from }) => [toVariableName(flag), { value, from, flag }]));
+  const wrong = [...values, ...Object.keys(variables).map((each) => [each, values.get(each)] as const)].filter(
+    ([variable, found]) =>
+      !variable.startsWith('ETCD_INITIAL_') &&
+      variable.startsWith('ETCD_') &&
+      found?.value !== variables[variable] &&
+      // Settings that a profile may set itself, such as a log level, are left alone.
+      (variables[variable] !== undefined || (found !== undefined && checkExtraArgs({ [found.flag]: '' }).length > 0)),
+  );
+  if (wrong.length === 0) return [];
+  const places = wrong.map(([, found]) => found?.from.replace(/:\d+$/, '') ?? '');
+  const named = dropIns.filter((path) => places.includes(path));
+  // The value is from a file that a drop-in loads, or missing because a drop-in removed our file: any of them may be the cause.
+  const elsewhere = places.some((path) => path !== layout.confFile && !dropIns.includes(path));
+  return elsewhere ? dropIns : named;
+}
+
+/** Drop-ins that the doctor reported and that still exist. */
+const findReportedDropIns = ({ dropIns = [] }: Remediation, view: HostView): string[] =>
+  dropIns.filter(({ host, path }) => host === view.name && listDropIns(view).includes(path)).map(({ path }) => path);
+
+/** Fixes of one host that come before its files are written, and reasons to restart a running member after them. */
+function planMemberFixes(
+  cluster: ClusterView,
+  remediation: Remediation,
+  view: HostView,
+): { actions: Action[]; restart: string[] } {
+  const { name } = view;
+  const dropIns = [
+    ...new Set([...findOverridingDropIns(cluster, remediation, view), ...findReportedDropIns(remediation, view)]),
+  ];
+  const aside = dropIns.flatMap((from) => {
+    const to = getAsidePath(view, from, cluster.input.stamp);
+    return planAction('move-aside', name, {
+      id: `move-aside:${name}:${from}`,
+      title: t`move ${from} aside`,
+      why: t`It overrides what this cluster’s files say; nothing is deleted.`,
+      commands: [quoteAll(['mv', from, to]), 'systemctl daemon-reload'],
+      from,
+      to,
+    });
+  });
+  return {
+    actions: [...planClockFixes(cluster, remediation, view), ...planFolderFixes(remediation, view), ...aside],
+    restart: [
+      ...(dropIns.length > 0 ? [t`${formatList(dropIns)} had changed its settings`] : []),
+      ...remediation.restarts.filter(({ host }) => host === name).map(({ reason }) => reason),
+    ],
+  };
+}

@@ -1,0 +1,87 @@
+/** `plan` and `replay`, and what the doctor has a replay do. */
+
+import { asWizardError, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { checkNewPassphrase } from '../../base/secrets/new-passphrase.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { RunEnd } from '../../frontends/run-types.ts';
+import type { PreflightFinding } from '../../plan/finding.ts';
+import type { RunContext } from '../../plan/interaction.ts';
+import { findCaReplacement } from '../../plan/preflight/authority.ts';
+import type { Profile } from '../../profile/schema.ts';
+import type { LoadedProfile } from '../../profile/store.ts';
+import { askNewPassphrase } from '../../runner/ask-new-passphrase.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import type { OperationRequest } from '../../runner/run.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { createFix, type Fix } from './repair.ts';
+
+export interface ReplayOptions extends AccessOptions, Fix {
+  takeOver?: string[];
+  encryptCa?: boolean;
+}
+
+/** @throws WizardError `usage` for a host of --take-over that is not in the profile */
+export async function buildRequest(
+  io: CommandIo,
+  loaded: LoadedProfile,
+  reference: string,
+  options: ReplayOptions,
+): Promise<OperationRequest> {
+  const { takeOver = [], encryptCa, remediation } = options;
+  const { profile } = loaded;
+  assertHostsKnown(profile, takeOver);
+  const request = { profile: loaded, profileName: reference, takeOver, operation: createFix(reference, options) };
+  return {
+    ...request,
+    async around(converge, run) {
+      const newCaPassphrase = encryptCa ? await readNewPassphrase(io, profile.name, run) : undefined;
+      const replay = async (by: RunContext): Promise<RunEnd> => {
+        const { bootstrappedAt } = await new ClusterState(io.paths.state, profile.name).read();
+        const { outcome, summary } = await converge({ ...request, newCaPassphrase }, by);
+        // Known after the first time.
+        if (outcome !== 'healthy' || bootstrappedAt !== undefined) return { outcome, summary };
+        const { listNextSteps } = await import('./next-steps.ts');
+        return { outcome, summary: [...summary, ...listNextSteps(profile, reference)] };
+      };
+      if (remediation === undefined) return replay(run);
+      // The CA is replaced if only that keeps the replay from running. This has a plan of its own.
+      let findings: PreflightFinding[] = [];
+      const emit: RunContext['emit'] = (event) => {
+        if (event.type === 'plan') findings = event.plan.findings;
+        run.emit(event);
+      };
+      return replay({ ...run, emit }).catch(async (thrown) => {
+        const error = asWizardError(thrown);
+        const hasUser = io.interactive && !io.flags.yes && !io.flags.json;
+        const found =
+          error.code === 'preflight' && findCaReplacement(findings, { hasUser, members: profile.hosts.length });
+        if (!found) throw thrown;
+        run.emit({ type: 'note', text: t`${error.message} A new CA fixes that:` });
+        const { rotate } = await import('../certs/rotate-ca/run.ts');
+        return rotate(io, reference, { ...options, ...found, goesOn: hasUser }, converge, run);
+      });
+    },
+  };
+}
+
+async function readNewPassphrase(
+  { secrets }: CommandIo,
+  cluster: string,
+  { interaction }: RunContext,
+): Promise<string> {
+  if (secrets.caPassphrase !== undefined) return checkNewPassphrase(secrets.caPassphrase);
+  const passphrase = await askNewPassphrase(interaction, cluster, t`New passphrase for the CA’s key`);
+  if (passphrase !== undefined) return passphrase;
+  throw new WizardError('no-terminal', t`A passphrase for the CA’s key is needed.`, {
+    next: [t`Give it with --ca-passphrase-file FILE.`],
+  });
+}
+
+function assertHostsKnown({ hosts, name }: Profile, takeOver: readonly string[]): void {
+  const unknown = takeOver.filter((host) => !hosts.some((each) => each.name === host));
+  if (unknown.length === 0) return;
+  throw new WizardError('usage', t`${name} has no host ${unknown.join(', ')}, which --take-over names.`, {
+    next: [t`The hosts are: ${hosts.map((each) => each.name).join(', ')}`],
+  });
+}

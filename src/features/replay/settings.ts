@@ -1,0 +1,28 @@
+/** Changed settings of a saved cluster: written into its profile once the user has accepted their plan. */
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { parseProfile } from '../../profile/parse.ts';
+import type { ProfileFile } from '../../profile/schema.ts';
+import type { LoadedProfile } from '../../profile/store.ts';
+import type { OperationRequest } from '../../runner/run.ts';
+
+export interface SettingsOptions {
+  /** Called again with the profile as it is when it is written. */
+  apply(file: ProfileFile): ProfileFile;
+}
+
+/** @throws WizardError `bad-input` */
+export async function buildRequest(
+  _io: CommandIo,
+  loaded: LoadedProfile,
+  reference: string,
+  { apply }: SettingsOptions,
+): Promise<OperationRequest> {
+  const parsed = parseProfile(apply(loaded.file));
+  if (!parsed.ok)
+    throw new WizardError('bad-input', t`These settings do not go together.`, {
+      why: parsed.problems.map(({ field, expected }) => t`${field}: expected ${expected}.`).join('\n'),
+    });
+  return { profile: { ...loaded, profile: parsed.profile }, profileName: reference, edit: { apply, when: 'planned' } };
+}

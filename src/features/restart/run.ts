@@ -1,0 +1,55 @@
+/** `restart`: all members, one after another, the leader last. Nothing else changes on their hosts. */
+
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { flattenFindings, stop } from '../../plan/finding.ts';
+import { planStart } from '../../plan/host-actions.ts';
+import type { OperationPlan } from '../../plan/operation.ts';
+import { orderRestarts, warnOfOutage } from '../../plan/plan.ts';
+import { stopForAdopted } from '../../plan/preflight/adopted.ts';
+import { checkConnections, checkPrivileges, checkReadAccess } from '../../plan/preflight/host.ts';
+import { checkUnfinishedRemoval, checkUnfinishedRestore } from '../../plan/unfinished.ts';
+import type { LoadedProfile } from '../../profile/store.ts';
+import type { OperationRequest } from '../../runner/run.ts';
+
+export const RESTART: OperationPlan = {
+  replace(cluster) {
+    const members = orderRestarts(cluster).filter(({ hasStarted }) => hasStarted);
+    const actions = members.flatMap((view) => planStart(cluster, view, { restart: [t`You asked for it`] }));
+    const findings = flattenFindings([
+      ...[checkConnections, checkPrivileges, checkReadAccess, checkUnfinishedRestore, checkUnfinishedRemoval].map(
+        (check) => check(cluster),
+      ),
+      stopForAdopted(cluster, t`Their services may have other names until then.`),
+      members.length === 0 &&
+        stop('no-members', [], {
+          what: t`No host has a member of ${cluster.input.profile.name} yet.`,
+          why: t`Only members that have been started before can be restarted.`,
+          remedy: [t`To build the cluster:`, `etcd-wizard replay ${cluster.profileArg}`],
+        }),
+      warnOfOutage(cluster, actions),
+    ]);
+    // What else the profile asks for is decided by a replay.
+    const resolved = { versions: {}, ...cluster.input.state.resolved, token: cluster.token };
+    const isStopped = findings.some(({ severity }) => severity === 'stop');
+    return { findings, actions: isStopped ? [] : actions, resolved };
+  },
+};
+
+export const buildRequest = async (
+  _io: CommandIo,
+  profile: LoadedProfile,
+  reference: string,
+  _options: object,
+): Promise<OperationRequest> => ({
+  profile,
+  profileName: reference,
+  operation: {
+    command: `etcd-wizard restart ${quote(reference)}`,
+    beginsAnew: true,
+    journal: { kind: 'restart' },
+    allowed: { postpones: true },
+    plan: RESTART,
+  },
+});

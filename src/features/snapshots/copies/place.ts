@@ -1,0 +1,61 @@
+/** Reads where copies go to, as a user types it. */
+
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { resolveTarget } from '../../../hosts/ssh-target.ts';
+import { parseCopyPlace } from '../../../profile/copies-schema.ts';
+import type { Profile } from '../../../profile/schema.ts';
+
+/** `[USER@]HOST:/FOLDER`, as for scp, or the same as an address. */
+const FORMS = [
+  /^(?:([^@/:]+)@)?([^@/:]+|\[[0-9a-f:]+\]):()(\/(?!\/).*)$/,
+  /^(?:sftp|ssh):\/\/(?:([^@/:]+)@)?([^@/:]+|\[[0-9a-f:]+\])(?::(\d+))?(\/.*)$/,
+];
+
+/**
+ * Hosts do not have the user's ~/.ssh/config, so its names become those that they can use.
+ * @returns as the profile has it; what is no login for SSH stays
+ */
+export async function resolveCopyPlace(
+  typed: string,
+  environment: NodeJS.ProcessEnv,
+): Promise<{ to: string; alias?: string }> {
+  const text = typed.length > 1 ? typed.replace(/\/+$/, '') : typed;
+  const found = FORMS.map((form) => form.exec(text)).find(Boolean);
+  if (!found || /^s3$/i.test(found[2] ?? '')) return { to: text };
+  const [, user, name = '', port, folder] = found;
+  const alias = name.replace(/^\[|\]$/g, '');
+  const target = await resolveTarget(alias, alias, { user, port: port ? Number(port) : undefined }, { environment });
+  if (target.jump.length > 0)
+    throw new WizardError(
+      'unsupported',
+      t`The hosts cannot copy to ${alias}: your ~/.ssh/config reaches it through another host.`,
+      {
+        why: t`They log in there by themselves, without that configuration.`,
+        next: [t`Name it by an address that the hosts can reach.`],
+      },
+    );
+  const host = target.hostname.includes(':') ? `[${target.hostname}]` : target.hostname;
+  return { to: `ssh://${target.user}@${host}${target.port === 22 ? '' : `:${target.port}`}${folder}`, alias };
+}
+
+/**
+ * SFTP opens all files of an account, `authorized_keys` included, so a host that was broken into could take it over.
+ * @throws WizardError `usage` for root, and for the accounts with which the user administers the hosts
+ */
+export async function checkCopyAccount({ hosts, snapshots }: Profile, environment: NodeJS.ProcessEnv): Promise<void> {
+  const place = parseCopyPlace(snapshots?.copies?.to ?? '');
+  if (place?.kind !== 'ssh') return;
+  const { user, host, folder } = place;
+  const logins = await Promise.all(
+    hosts.map(({ name, address, ssh }) => resolveTarget(name, address, ssh, { environment })),
+  );
+  if (user !== 'root' && logins.every((login) => login.user !== user)) return;
+  throw new WizardError('usage', t`The copies need an account of their own on ${host}, not ${user}.`, {
+    why: t`Every host gets a key to all files of that account. An attacker on one host could take the account over, so it must be neither root nor your login on the cluster's hosts.`,
+    next: [
+      t`Create an account there that owns ${folder} and nothing else, and name it:`,
+      `--copy-to etcd-copies@${host.includes(':') ? `[${host}]` : host}:${folder}`,
+    ],
+  });
+}

@@ -1,0 +1,117 @@
+/** A restore as a run makes it. */
+
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import { getTransport } from '../../../engine/apply/context.ts';
+import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
+import { runScript } from '../../../engine/apply/run-on.ts';
+import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
+import { readFileParts, type SnapshotFile } from '../../../engine/snapshot/file.ts';
+import { getLayout } from '../../../etcd/layout.ts';
+import PLACE_DATA from '../../../hosts/scripts/place-data.sh';
+import RESTORE_DATA from '../../../hosts/scripts/restore-data.sh';
+import type { RestoreRecord, RevokedCertificate } from '../../../plan/controller-state.ts';
+import type { ActionOf, Plan } from '../../../plan/types.ts';
+import { formatBytes } from '../../../terminal/units.ts';
+import { planRestore, type RestoreInput } from './plan.ts';
+
+/** The file was checked. */
+export interface RestoreRequest extends RestoreInput, RestoreRecord {
+  path: string;
+  bytes: number;
+  /** Hexadecimal, of the members in it. */
+  memberIds: string[];
+  /** The cluster served clients when the file was checked. */
+  isServing?: boolean;
+  /** The certificates that were revoked when the snapshot was taken. */
+  revoked?: RevokedCertificate[];
+}
+
+export const createRestore = (restore: RestoreRequest): Operation => ({
+  command: restore.command,
+  allowed: {
+    newToken: restore.token,
+    undoesLimits: restore.limitsClients,
+    interrupts: true,
+    takeOverCommand: restore.command,
+  },
+  hasOwnRecord: true,
+  async open(state) {
+    if (restore.revoked?.length) state.revocation = { certificates: restore.revoked };
+    return createRestore(restore);
+  },
+  plan: planRestore(restore),
+  steps: {
+    'snapshot-restore': (context, action) => restoreData(context, action, restore),
+    'snapshot-place': placeData,
+  },
+  begin: ({ state }) => state.saveRestore(restore),
+  async beforeRound(context, round) {
+    // Such a plan only installs packages or requests certificates.
+    if (context.plan.unfinished || context.plan.waiting) return;
+    // Members stop in round 1. Until then the restore can be given up.
+    if (round === 1) await context.state.saveRestore({ ...restore, exchanges: true });
+    if (round > 1) await commit(context, context.plan, restore);
+  },
+  beforeVerification: (run, plan) => commit(run, plan, restore),
+});
+
+/** All members run with the new data. What is left (users, timers) is a replay's work, and must block no other command if it fails. */
+async function commit(
+  { state, record }: Pick<ConvergeOptions, 'state' | 'record'>,
+  { resolved }: Plan,
+  restore: RestoreRequest,
+): Promise<void> {
+  await state.saveResolved(resolved);
+  // Its data is this cluster's from now on, and so are other snapshots of those members.
+  await state.saveMemberIds(restore.memberIds);
+  await record({ token: resolved.token, archives: resolved.archives });
+  await state.saveRestore({ ...restore, exchanges: undefined });
+}
+
+/** Gigabytes to the SD card of a Pi. */
+const RESTORE_MS = 3 * 60 * 60_000;
+
+const explain = (output: string): string | undefined => {
+  const reason = /^@! (.*)$/m.exec(output)?.[1];
+  const isFull = /no space left/i.test(output);
+  const sentence = reason?.replace(/^(?!etcd\b)./, (first) => first.toUpperCase());
+  return sentence && `${sentence}${isFull ? t`: its disk is full` : ''}.`;
+};
+
+async function restoreData(
+  context: ApplyContext,
+  { host, folder, flags, token }: ActionOf<'snapshot-restore'>,
+  { path, bytes, checksum }: Pick<SnapshotFile, 'bytes' | 'checksum'> & { path: string },
+): Promise<void> {
+  let reported = 0;
+  const report = (sent: number) => {
+    // In steps of a tenth: every second would be too often over a slow connection.
+    if (sent - reported < bytes / 10) return;
+    reported = sent;
+    context.emit({ type: 'waiting', host, reason: t`${formatBytes(sent)} of ${formatBytes(bytes)} sent` });
+  };
+  const { init } = getTransport(context, host);
+  const { dataDir } = getLayout(context.profile, { name: host, init });
+  const { image = '' } = context.profile.etcd;
+  await runScript(context, host, `profile_image=${quote(image)}\n${RESTORE_DATA}`, {
+    args: [folder, token, checksum, String(Math.ceil(bytes / 1024)), dataDir, ...flags],
+    input: () => readFileParts(path, report),
+    timeoutMs: RESTORE_MS,
+    step: t`restore the snapshot`,
+    what: t`its new data could not be made. The present data is untouched`,
+    explain,
+  });
+}
+
+const placeData = (
+  context: ApplyContext,
+  { host, folder, dataDir, walDir = '' }: ActionOf<'snapshot-place'>,
+): Promise<void> =>
+  runScript(context, host, PLACE_DATA, {
+    args: [folder, dataDir, walDir],
+    timeoutMs: MOVE_MS,
+    step: t`exchange the data`,
+    what: t`the new data could not be put into ${dataDir}`,
+    explain,
+  });

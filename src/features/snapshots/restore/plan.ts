@@ -1,0 +1,155 @@
+/**
+ * The steps by which all members get the data of a snapshot, around the usual steps of their hosts. The new data is made beside the
+ * present data while the cluster may still run; only then the members stop, and the two are exchanged. Pure.
+ */
+
+import { posix } from 'node:path';
+import { formatCount, formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { quoteAll } from '../../../base/quote.ts';
+import { getRestoredMark, getRestoreFolder } from '../../../etcd/layout.ts';
+import { listMembers } from '../../../etcd/members.ts';
+import { formatMoment } from '../../../etcd/snapshot-file.ts';
+import { canBumpRevision } from '../../../etcd/versions.ts';
+import { planAction } from '../../../plan/action.ts';
+import { type Findings, note, stop, warn } from '../../../plan/finding.ts';
+import type { OperationPlan } from '../../../plan/operation.ts';
+import type { Action, ActionKind } from '../../../plan/types.ts';
+import type { ClusterView, HostView } from '../../../plan/view.ts';
+
+/** Steps that leave a running member alone. Without etcd's tools nothing can be restored. */
+const BEFORE_STOP: readonly ActionKind[] = ['install-package', 'send-archive', 'switch-etcd', 'ensure-user'];
+
+export interface RestoreInput {
+  /** Name of the snapshot file. */
+  file: string;
+  /** The last change in it. */
+  revision: number;
+  /** When it was taken, epoch milliseconds; absent if only its name could tell. */
+  at?: number;
+  /** Identifies the new cluster, and its data on each host. */
+  token: string;
+  /** Kubernetes keeps its state there. */
+  kubernetes: boolean;
+  /** It brings users that limit clients. */
+  limitsClients?: true;
+  /** The user named the cluster whose data are replaced. */
+  isNamed: boolean;
+  /** Its present revision. */
+  present?: number;
+  /** Runs this restore again. */
+  command: string;
+}
+
+export const planRestore = (restore: RestoreInput): OperationPlan => ({
+  check: (cluster) => describe(cluster, restore),
+  arrange: (cluster, actions) => ({ actions: arrange(cluster, restore, actions) }),
+});
+
+function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[]): Action[] {
+  const { stamp } = cluster.input;
+  const isFirst = ({ kind }: Action) => BEFORE_STOP.includes(kind);
+  const replaced = cluster.hosts.filter(({ newcomer }) => newcomer);
+  return [
+    ...actions.filter(isFirst).map((action) => ({ ...action, round: 0 })),
+    ...replaced.flatMap((view) => planData(cluster, view, restore)),
+    ...actions.flatMap((action) => {
+      if (isFirst(action)) return [];
+      const view = replaced.find(({ name }) => name === action.host);
+      if (view === undefined) return [action];
+      if (action.id === `stop-member:${action.host}`)
+        return [{ ...action, title: t`stop its etcd`, why: t`Its data is replaced.` }];
+      if (action.kind === 'move-aside') return [moveBeside(action, stamp)];
+      // The exchange follows the removal of the present data, and precedes the files, which tell that it is done.
+      return action.kind === 'files' ? [...planExchange(view), action] : [action];
+    }),
+  ];
+}
+
+/** A rename in the same folder takes no time and no space. */
+function moveBeside(action: Extract<Action, { kind: 'move-aside' }>, stamp: string): Action {
+  const to = `${action.from}.before-${stamp}`;
+  return {
+    ...action,
+    to,
+    why: t`Nothing is deleted; it will be ${to}.`,
+    commands: [quoteAll(['mv', action.from, to])],
+  };
+}
+
+function planData({ input: { profile } }: ClusterView, view: HostView, restore: RestoreInput): Action[] {
+  const { name, layout, facts, member, version = '' } = view;
+  const folder = getRestoreFolder(layout);
+  if (facts.files[getRestoredMark(layout)]?.content?.trim() === restore.token) return [];
+  const isBumped = restore.kubernetes && canBumpRevision(version);
+  const members = listMembers(profile).map((each) => `${each.name}=${each.peerUrl}`);
+  const flags = [
+    ...['--name', name],
+    ...['--initial-cluster', members.join(',')],
+    ...['--initial-cluster-token', restore.token],
+    ...['--initial-advertise-peer-urls', member.peerUrl],
+    ...(isBumped ? ['--bump-revision', String(BUMP), '--mark-compacted'] : []),
+  ];
+  const data = posix.join(folder, 'data');
+  return planAction('snapshot-restore', name, {
+    title: t`send the snapshot, and make the new data from it beside the present data`,
+    why: t`Each member gets its own name and address in it, and the cluster a new token, so that former members cannot join.`,
+    commands: [quoteAll(['etcdutl', 'snapshot', 'restore', restore.file, '--data-dir', data, ...flags])],
+    folder,
+    flags,
+    token: restore.token,
+    round: 0,
+  });
+}
+
+/** Above all revisions that Kubernetes may have seen: etcd's own advice (op-guide/recovery.md). */
+const BUMP = 1_000_000_000;
+
+function planExchange({ name, layout }: HostView): Action[] {
+  const folder = getRestoreFolder(layout);
+  const { dataDir, walDir } = layout;
+  return planAction('snapshot-place', name, {
+    title: t`put the new data into ${dataDir}`,
+    why: t`The member starts with it.`,
+    commands: [quoteAll(['mv', posix.join(folder, 'data/member'), `${dataDir}/`])],
+    folder,
+    dataDir,
+    ...(walDir !== undefined && { walDir }),
+  });
+}
+
+function describe(cluster: ClusterView, restore: RestoreInput): Findings {
+  const replaced = cluster.hosts.filter(({ newcomer }) => newcomer);
+  if (replaced.length === 0) return [];
+  const { input, serves } = cluster;
+  const { revision, at, present, kubernetes, isNamed, command } = restore;
+  const moment = at === undefined ? '' : `, ${formatMoment(new Date(at))}`;
+  const later = present !== undefined && present > revision ? present - revision : undefined;
+  const old = replaced.filter(({ version = '' }) => !canBumpRevision(version));
+  return [
+    serves &&
+      !isNamed &&
+      stop('cluster-serves', replaced, {
+        what: t`The cluster works, and a restore would replace its data.`,
+        why: t`Every change after revision ${revision}${moment} would be lost.`,
+        remedy: [t`If that is what you want, name the cluster:`, `${command} --over ${input.profile.name}`],
+      }),
+    (serves ? warn : note)('snapshot-restore', replaced, {
+      what: t`All members get the data of revision ${revision}${moment}.`,
+      why: t`Every change that was acknowledged later is lost${later === undefined ? '' : t`: ${formatCount(later, 'revision')} up to now`}. The present data is moved aside on each host, not deleted.`,
+    }),
+    kubernetes &&
+      (old.length === 0
+        ? note('revision-bump', replaced, {
+            what: t`The revision goes on at ${BUMP + revision}, and all before counts as compacted.`,
+            why: t`Kubernetes remembers revisions that it has seen. If they came again with other content, its controllers would work with old data.`,
+          })
+        : warn('revision-repeats', old, {
+            what: t`etcd on ${formatList(old)} is too old to raise the revision: revisions that Kubernetes has seen come again.`,
+            why: t`Its controllers would work with old data until they are restarted.`,
+            remedy: [
+              t`After the restore restart all parts of Kubernetes: on control planes the kubelet’s pods or K3s, then the kubelets.`,
+            ],
+          })),
+  ];
+}

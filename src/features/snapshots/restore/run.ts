@@ -1,0 +1,204 @@
+/** `snapshot restore`. */
+
+import { randomBytes } from 'node:crypto';
+import { basename, resolve } from 'node:path';
+import { cleanLine } from '../../../base/clean.ts';
+import { WizardError } from '../../../base/errors.ts';
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { quoteAll } from '../../../base/quote.ts';
+import { inspectSnapshotFile, readSnapshotFile } from '../../../engine/snapshot/file.ts';
+import { hasKnownMember } from '../../../etcd/member-id.ts';
+import { formatMemberId, listMembers } from '../../../etcd/members.ts';
+import { formatMoment, parseSnapshotName, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import { createInteraction } from '../../../frontends/run.ts';
+import { DECLINED } from '../../../frontends/run-types.ts';
+import type { EndpointClient } from '../../../health/endpoint.ts';
+import type { ControllerState } from '../../../plan/controller-state.ts';
+import { listConsumerKinds } from '../../../profile/consumers.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { type LoadedProfile, openProfile } from '../../../profile/store.ts';
+import { loadSecretFiles } from '../../../runner/converge.ts';
+import { canAsk, type OperationRequest, runRequest } from '../../../runner/run.ts';
+import { ClusterState, readMemberAccess } from '../../../state/cluster.ts';
+import { expandHome } from '../../../state/paths.ts';
+import { type CopyReadOptions, fetchIfCopy } from '../copies/read.ts';
+import { createRestore, type RestoreRequest } from './operation.ts';
+import { readRevocations } from './revocations.ts';
+
+export interface RestoreOptions extends CopyReadOptions {
+  dryRun?: boolean;
+  over?: string;
+  otherCluster?: boolean;
+  takeOver?: string[];
+}
+
+/** @returns as `replay`, with `--dry-run` as `plan`. @throws WizardError */
+export async function restoreFromFile(
+  given: CommandIo,
+  reference: string,
+  named: string | undefined,
+  options: RestoreOptions,
+): Promise<number> {
+  if (named === undefined)
+    throw new WizardError('usage', t`Which snapshot is to be restored?`, {
+      why: t`It gives every member new data, made from one file.`,
+      next: [t`Name the file:`, quoteAll(['etcd-wizard', 'snapshot', 'restore', reference, 'FILE'])],
+    });
+  const io = await loadSecretFiles(given, options);
+  const loaded = await openProfile(io, reference);
+  const { profile } = loaded;
+  const file = await fetchIfCopy(io, named, { profile, options, questions: await createInteraction(io) });
+  // Reading gigabytes takes a while.
+  if (!io.flags.json) io.err(t`Checking ${cleanLine(basename(file))}`);
+  return runRequest(io, await buildRequest(io, loaded, reference, { ...options, file }), options);
+}
+
+/**
+ * @param options.asks has the cluster's name typed if it works; else the plan refuses
+ * @throws WizardError `bad-input` for a file that is no snapshot, or one of another cluster
+ */
+export async function buildRequest(
+  io: CommandIo,
+  loaded: LoadedProfile,
+  reference: string,
+  options: RestoreOptions & { file: string; asks?: boolean },
+): Promise<OperationRequest> {
+  const { file, over, takeOver = [], asks = canAsk(io) } = options;
+  const { profile, file: profileFile, stored, path: profilePath } = loaded;
+  if (over !== undefined && over !== profile.name)
+    throw new WizardError('usage', t`--over names ${over}, but the cluster is called ${profile.name}.`);
+  if (!stored && profileFile.etcd?.token !== undefined)
+    throw new WizardError('bad-input', t`${profilePath} sets the cluster’s token, which a restore replaces.`, {
+      why: t`It is your own file, and is not changed here.`,
+      next: [t`Take the line "token" under etcd out of it, then run the same command again.`],
+    });
+  const opened = await openSnapshot(io, loaded, reference, file, options, inspectSnapshotFile);
+  const { path, command, found, state, known } = opened;
+  const before = known.restore?.checksum === found.checksum ? known.restore : undefined;
+  const at = parseSnapshotName(basename(path))?.at.getTime();
+  const restore: RestoreRequest = {
+    file: basename(path),
+    path,
+    bytes: found.bytes,
+    memberIds: found.members.map(({ id }) => id),
+    checksum: found.checksum,
+    revision: found.revision,
+    ...(at !== undefined && { at }),
+    token: before?.token ?? `${profile.name}-${randomBytes(4).toString('hex')}`,
+    begunAt: before?.begunAt ?? Date.now(),
+    kubernetes: keepsKubernetes(profile),
+    revoked: await readRevocations(path, io.signal),
+    ...(found.limitsClients && { limitsClients: true }),
+    // Also of another snapshot: it left members without their data.
+    ...(known.restore?.exchanges && { exchanges: true }),
+    isNamed: over !== undefined || before !== undefined,
+    ...(before === undefined && (await readPresent(profile, state))),
+    command,
+  };
+  const request = { profile: loaded, profileName: reference, takeOver, operation: createRestore(restore) };
+  return {
+    ...request,
+    async around(converge, run) {
+      if (restore.isServing && !restore.isNamed && asks) {
+        if (!(await run.interaction.typeName(profile.name, describeLoss(profile.name, restore)))) return DECLINED;
+        restore.isNamed = true;
+      }
+      const { outcome, summary } = await converge(request, run);
+      return { outcome, summary: [...summary, ...(outcome === 'healthy' ? describeRestored(restore) : [])] };
+    },
+  };
+}
+
+/** Only what can be checked quickly, before the app begins the restore. @throws WizardError as a restore does */
+export async function checkSnapshot(io: CommandIo, name: string, file: string): Promise<void> {
+  await openSnapshot(io, await openProfile(io, name), name, file, {}, readSnapshotFile);
+}
+
+/** @throws WizardError `bad-input` for a file that is no snapshot, or one of another cluster */
+async function openSnapshot<File extends SnapshotContent>(
+  io: CommandIo,
+  { profile }: LoadedProfile,
+  reference: string,
+  file: string,
+  { over, otherCluster = false, takeOver = [] }: RestoreOptions,
+  read: (path: string) => Promise<File>,
+) {
+  const path = resolve(expandHome(file, io.environment.HOME || undefined));
+  const found = await read(path);
+  const state = new ClusterState(io.paths.state, profile.name);
+  const command = quoteAll([
+    ...['etcd-wizard', 'snapshot', 'restore', reference, path],
+    ...(over === undefined ? [] : ['--over', over]),
+    ...(otherCluster ? ['--other-cluster'] : []),
+    ...takeOver.flatMap((host) => ['--take-over', host]),
+  ]);
+  const known = await state.read();
+  if (known.bootstrappedAt !== undefined && !otherCluster && !(await isOfCluster(found, profile, state, known)))
+    throw new WizardError('bad-input', t`As far as this machine knows, ${path} is no snapshot of ${profile.name}.`, {
+      why: t`None of the members in it${found.members.length > 0 ? ` (${formatList(found.members)})` : ''} is known to have belonged to ${profile.name}, whatever their names are. A cluster that is built anew on the same hosts is another one.`,
+      next: [t`If it is the right one all the same:`, `${command} --other-cluster`],
+    });
+  return { path, found, state, known, command };
+}
+
+const keepsKubernetes = (profile: Profile): boolean =>
+  profile.topology === 'stacked' ||
+  profile.runtime === 'static-pod' ||
+  listConsumerKinds(profile).some((kind) => kind === 'kubeadm' || kind === 'k3s');
+
+/** The cluster itself is asked if neither its record nor its token tells: a state folder of before may have no record. */
+async function isOfCluster(
+  { members }: SnapshotContent,
+  profile: Profile,
+  state: ClusterState,
+  { memberIds: ids = [], resolved }: ControllerState,
+): Promise<boolean> {
+  if (hasKnownMember(members, { ids, token: profile.etcd.token ?? resolved?.token })) return true;
+  const present = await askCluster(profile, state, (client) => client.members());
+  return hasKnownMember(members, {
+    ids: present?.members.map(({ id }) => formatMemberId(id)) ?? [],
+    token: undefined,
+  });
+}
+
+/** What the cluster does now, as far as it can be reached directly; the plan checks it again through its hosts. */
+async function readPresent(
+  profile: Profile,
+  state: ClusterState,
+): Promise<Pick<RestoreRequest, 'isServing' | 'present'>> {
+  const present = await askCluster(profile, state, (client) => client.revision());
+  return present === undefined ? {} : { isServing: true, present };
+}
+
+/** @returns undefined without an answer */
+async function askCluster<T>(
+  profile: Profile,
+  state: ClusterState,
+  ask: (client: EndpointClient) => Promise<T>,
+): Promise<T | undefined> {
+  const access = await readMemberAccess(profile, state);
+  if (access === undefined) return undefined;
+  const { askWithQuorum } = await import('../../../health/wait.ts');
+  const { EndpointError } = await import('../../../health/failure.ts');
+  try {
+    return await askWithQuorum({ members: listMembers(profile), ...access }, ask);
+  } catch (thrown) {
+    if (thrown instanceof EndpointError) return undefined;
+    throw thrown;
+  }
+}
+
+const describeLoss = (name: string, { revision, at }: RestoreRequest): string =>
+  t`${name} works. A restore replaces its data with that of revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}: every later change is lost.`;
+
+const describeRestored = ({ kubernetes, revision, at }: RestoreRequest): string[] => [
+  t`It has the data of revision ${revision}${at === undefined ? '' : `, ${formatMoment(new Date(at))}`}.`,
+  t`On each host the previous data is beside the new data, in a folder with ".before-" in its name. Delete it when you are sure.`,
+  ...(kubernetes
+    ? [
+        t`Restart the API servers, the other parts of the control plane and the kubelets: they still know the later state.`,
+      ]
+    : []),
+];

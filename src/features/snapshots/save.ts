@@ -1,0 +1,107 @@
+/** `snapshot save`. */
+
+import { resolve } from 'node:path';
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import type { SavedSnapshot } from '../../engine/snapshot/save.ts';
+import { formatMoment } from '../../etcd/snapshot-file.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { runWithFrontend } from '../../frontends/run.ts';
+import type { RunEnd } from '../../frontends/run-types.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import type { RunContext } from '../../plan/interaction.ts';
+import { openProfile } from '../../profile/store.ts';
+import { confirmAction } from '../../runner/confirm.ts';
+import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
+import { loadSecretFiles } from '../../runner/converge.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { expandHome } from '../../state/paths.ts';
+import { formatBytes } from '../../terminal/units.ts';
+
+export interface SaveOptions extends AccessOptions {
+  to?: string;
+}
+
+export interface PackOptions {
+  withState?: boolean;
+  passphraseFile?: string;
+}
+
+/** @returns 0 @throws WizardError */
+export async function saveToFile(
+  given: CommandIo,
+  reference: string,
+  options: SaveOptions & PackOptions,
+): Promise<number> {
+  const io = await loadSecretFiles(given, options);
+  const loaded = await openProfile(io, reference);
+  const { askPassphrase, PASSPHRASE_UNUSED, writePacked } = await import('../profile/pack.ts');
+  const ask = () => askPassphrase(io, options.passphraseFile, true);
+  // Before the long work.
+  let passphrase = options.withState ? await ask() : undefined;
+  let snapshot = '';
+  await runWithFrontend(io, loaded.profile.name, async (run) => {
+    const { file, ...end } = await saveInto(io, reference, options, run);
+    snapshot = file;
+    return end;
+  });
+  const mayAsk = io.interactive && !io.flags.json && !io.flags.yes;
+  if (
+    passphrase === undefined &&
+    mayAsk &&
+    (await confirmAction(io, t`Pack these into one file beside it, under a passphrase?`))
+  )
+    passphrase = await ask();
+  if (passphrase !== undefined) await writePacked(io, loaded, snapshot.replace(/\.db$/, '.etcd-wizard'), passphrase);
+  else if (options.passphraseFile !== undefined) io.err(PASSPHRASE_UNUSED);
+  return EXIT.ok;
+}
+
+/** @throws WizardError */
+export async function saveInto(
+  io: CommandIo,
+  reference: string,
+  options: SaveOptions,
+  run: RunContext,
+): Promise<RunEnd & { file: string }> {
+  const { profile, path } = await openProfile(io, reference);
+  const { interaction, emit, signal } = run;
+  const state = new ClusterState(io.paths.state, profile.name);
+  const connect = {
+    ...buildConnectOptions(io, interaction, signal, options),
+    onState: (host: string, state: 'connecting' | 'connected' | 'failed', detail: string) =>
+      emit({ type: 'host', host, state, detail }),
+  };
+  const folder = resolve(expandHome(options.to ?? '.', io.environment.HOME || undefined));
+  const saved = await withTransports(profile.hosts, connect, async (opened) => {
+    // A host that cannot be reached may still answer on its client port.
+    const reached = [...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError));
+    const { takeSnapshot } = await import('../../engine/snapshot/save.ts');
+    const from = { profile, profileName: reference, state, emit, signal };
+    return takeSnapshot(from, new Map(reached), { folder, folderOption: '--to' });
+  });
+  return { outcome: 'saved', file: saved.file, summary: describeSaved(saved, { profile: path, state: state.folder }) };
+}
+
+/** @param places what else a restore may need @returns lines, with commands and paths indented by two blanks */
+export function describeSaved(saved: SavedSnapshot, places: { profile: string; state: string }): string[] {
+  const { file, bytes, revision, at, member, hasQuorum, check } = saved;
+  return [
+    t`The data of ${member} at revision ${revision}, ${formatMoment(at)}, ${formatBytes(bytes)}:`,
+    `  ${file}`,
+    ...(hasQuorum
+      ? []
+      : [t`${member} had no majority behind it: other members may have later changes that are not in this file.`]),
+    ...(Array.isArray(check)
+      ? [t`Its checksum is right. Whether it can be restored was not tried out:`, ...check.map((each) => `  ${each}`)]
+      : check.result === 'equal'
+        ? [t`Verified: ${check.place} has restored it into a throw-away member, with the same data as the cluster.`]
+        : [
+            t`${check.place} has restored it into a throw-away member. Whether that has the same data as the cluster could not be checked.`,
+          ]),
+    t`The file has everything in the cluster, also passwords and tokens that Kubernetes keeps there. Store it where only you can read it.`,
+    t`Not in it are certificates, keys and the profile. Keep copies of these, too:`,
+    `  ${places.profile}`,
+    `  ${places.state}`,
+  ];
+}

@@ -1,0 +1,128 @@
+/** `snapshot schedule`: writes into the profile how often hosts save the data, and replays it. */
+
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { REPLAY } from '../../engine/options.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { RunEnd } from '../../frontends/run-types.ts';
+import { parseProfile } from '../../profile/parse.ts';
+import type { Profile, ProfileFile } from '../../profile/schema.ts';
+import { openProfile } from '../../profile/store.ts';
+import { loadSecretFiles } from '../../runner/converge.ts';
+import { createOwnFileError } from '../../runner/own-file-error.ts';
+import { type OperationRequest, runRequest } from '../../runner/run.ts';
+import { type CopyAccessOptions, withCopyAccess } from './copies/access.ts';
+import { checkCopyAccount, resolveCopyPlace } from './copies/place.ts';
+
+export interface ScheduleOptions extends CopyAccessOptions {
+  every?: string;
+  keep?: string;
+  directory?: string;
+  /** `none` ends the copies. */
+  copyTo?: string;
+  keepCopies?: string;
+  off?: boolean;
+  dryRun?: boolean;
+}
+
+/** @returns as `replay`, with `--dry-run` as `plan`. @throws WizardError */
+export async function scheduleSnapshots(
+  given: CommandIo,
+  reference: string,
+  options: ScheduleOptions,
+): Promise<number> {
+  const io = await loadSecretFiles(given, options);
+  return runRequest(io, await buildScheduleRequest(io, reference, options), options);
+}
+
+/** @throws WizardError `usage` that names the flags, `bad-input` for a profile in a file of the user's own */
+export async function buildScheduleRequest(
+  io: CommandIo,
+  reference: string,
+  { copyTo, ...others }: ScheduleOptions,
+): Promise<OperationRequest> {
+  const loaded = await openProfile(io, reference);
+  if (others.keepCopies !== undefined && copyTo === undefined && loaded.file.snapshots?.copies === undefined)
+    throw new WizardError('usage', t`--keep-copies needs --copy-to: the hosts copy nothing yet.`);
+  const { to, alias } = copyTo === undefined ? {} : await resolveCopyPlace(copyTo, io.environment);
+  const options = { ...others, copyTo: to };
+  const apply = (file: ProfileFile) => withSchedule(file, options);
+  const file = apply(loaded.file);
+  const profile = parseChanged(file);
+  if (!loaded.stored)
+    throw createOwnFileError(loaded, [
+      ...(file.snapshots
+        ? [t`Write this line into it, and run the profile:`, `snapshots: ${JSON.stringify(file.snapshots)}`]
+        : [t`Take "snapshots" out of it, and run the profile:`]),
+      `etcd-wizard replay ${quote(reference)}`,
+    ]);
+  if (to !== undefined && to !== loaded.file.snapshots?.copies?.to) await checkCopyAccount(profile, io.environment);
+  const request: OperationRequest = {
+    profile: { ...loaded, profile },
+    profileName: reference,
+    edit: { apply, when: 'planned' },
+    // A plan needs no secret: it only says that the hosts get one.
+    ...(options.dryRun && { copySecrets: { password: '' } }),
+    async around(converge, run) {
+      const { copies } = profile.snapshots ?? {};
+      const isSet = ({ outcome }: RunEnd) => outcome !== 'declined' && profile.snapshots !== undefined;
+      const next = [t`To see what the hosts have saved:`, `  etcd-wizard snapshot list ${quote(reference)}`];
+      const asksForCopies = to !== undefined || options.copyLoginFile || options.copyPasswordFile;
+      if (copies === undefined || !asksForCopies) {
+        const end = await converge(request, run);
+        return { outcome: end.outcome, summary: [...end.summary, ...(isSet(end) ? next : [])] };
+      }
+      const isKnown = loaded.file.snapshots !== undefined;
+      const place = { profile, to: copies.to, alias, isKnown, options };
+      return withCopyAccess(io, place, run, async ({ secrets, file: password, grant }) => {
+        const operation = { ...REPLAY, begin: grant };
+        const end = await converge({ ...request, copySecrets: secrets, operation }, run);
+        // The place may have lost the hosts' key.
+        if (end.outcome === 'nothing-to-do') await grant();
+        const hint = [...next, PASSWORD_HINT, `  cat ${quote(password)}`];
+        return { outcome: end.outcome, summary: [...end.summary, ...(isSet(end) ? hint : [])] };
+      });
+    },
+  };
+  return request;
+}
+
+const FLAGS: Readonly<Record<string, string>> = {
+  'snapshots.copies.to': '--copy-to',
+  'snapshots.copies.keep': '--keep-copies',
+};
+const PASSWORD_HINT = t`The copies open only with their password. Keep it outside of the house, too, with your other passwords:`;
+
+/** @throws WizardError `usage` that names the flags */
+function parseChanged(file: ProfileFile): Profile {
+  const parsed = parseProfile(file);
+  if (parsed.ok) return parsed.profile;
+  const problems = parsed.problems.map(
+    ({ field, expected }) => t`${FLAGS[field] ?? field.replace(/^snapshots\./, '--')}: expected ${expected}.`,
+  );
+  throw new WizardError('usage', t`The hosts cannot save snapshots like this.`, { why: problems.join('\n') });
+}
+
+export function withSchedule(
+  file: ProfileFile,
+  { every, keep, directory, copyTo, keepCopies, off }: ScheduleOptions,
+): ProfileFile {
+  const { snapshots: before = { every: '1d', keep: 7 }, ...rest } = file;
+  if (off) return rest;
+  const { copies, ...saved } = before;
+  const to = copyTo ?? copies?.to;
+  return {
+    ...rest,
+    snapshots: {
+      ...saved,
+      ...(every !== undefined && { every }),
+      ...(keep !== undefined && { keep: Number(keep) }),
+      ...(directory !== undefined && { directory }),
+      ...(to !== undefined &&
+        to !== 'none' && {
+          copies: { ...copies, to, ...(keepCopies !== undefined && { keep: Number(keepCopies) }) },
+        }),
+    },
+  };
+}

@@ -1,0 +1,153 @@
+/** `snapshot show`: the keys in a snapshot, like a folder, and what became of them. */
+import { basename, resolve } from 'node:path';
+import { cleanLine } from '../../base/clean.ts';
+import { EXIT, WizardError } from '../../base/errors.ts';
+import { formatCount } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quoteAll } from '../../base/quote.ts';
+import { formatMoment, parseSnapshotName } from '../../etcd/snapshot-file.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { formatTable } from '../../frontends/text.ts';
+import { askCluster } from '../../keys/ask-cluster.ts';
+import { type Comparison, compareKeys } from '../../keys/compare.ts';
+import { type Folder, type FolderEntry, listFolder } from '../../keys/folder.ts';
+import { abbreviateKey, formatKey, parseKey } from '../../keys/key-text.ts';
+import { openKeys } from '../../keys/open.ts';
+import type { KeySource } from '../../keys/snapshot-keys.ts';
+import { openProfile } from '../../profile/store.ts';
+import { withSavedTarget } from '../../runner/saved-target.ts';
+import { expandHome } from '../../state/paths.ts';
+import { formatBytes } from '../../terminal/units.ts';
+
+export interface ShowOptions {
+  /** A profile. */
+  compare?: string;
+}
+
+/** Lines of text; `--json` has all. */
+const MOST_ROWS = 500;
+const MOST_CHANGES = 20;
+
+/** @returns 0 @throws WizardError `bad-input` for a file that is no snapshot, and if no key begins so */
+export async function showSnapshot(
+  io: CommandIo,
+  file: string,
+  begins: string | undefined,
+  { compare }: ShowOptions,
+): Promise<number> {
+  const path = resolve(expandHome(file, io.environment.HOME || undefined));
+  const prefix = parseKey(begins ?? '');
+  const { source: snapshot, revision } = await openKeys(path, { prefix, signal: io.signal });
+  try {
+    if (snapshot.table.size === 0 && prefix !== '')
+      throw new WizardError(
+        'bad-input',
+        t`No key in ${cleanLine(basename(path))} begins with "${formatKey(prefix)}".`,
+        {
+          next: [t`See which ones there are:`, quoteAll(['etcd-wizard', 'snapshot', 'show', file])],
+        },
+      );
+    const compared = compare === undefined ? undefined : await compareWith(io, compare, snapshot, prefix);
+    const folder = listFolder(snapshot.table, prefix, compared?.changes);
+    if (io.flags.json) {
+      io.out(formatJsonLine({ file: path, revision, ...toJson(folder, compared) }));
+      return EXIT.ok;
+    }
+    const at = parseSnapshotName(basename(path))?.at;
+    const facts = [
+      ...(revision === undefined ? [] : [t`revision ${revision}`]),
+      ...(at === undefined ? [] : [formatMoment(at)]),
+      formatCount(snapshot.table.size, 'key'),
+    ];
+    io.out(`${cleanLine(basename(path))}: ${facts.join(', ')}`);
+    if (folder.entries.length > 0) for (const line of formatFolder(folder, compared !== undefined)) io.out(line);
+    if (compare !== undefined && compared !== undefined)
+      for (const line of formatComparison(compared, { file, profile: compare, prefix })) io.out(line);
+    return EXIT.ok;
+  } finally {
+    await snapshot.close();
+  }
+}
+
+/** @param reference of the profile @throws WizardError */
+export async function compareWith(
+  io: CommandIo,
+  reference: string,
+  snapshot: KeySource,
+  prefix: string,
+): Promise<Comparison> {
+  const { profile } = await openProfile(io, reference);
+  return withSavedTarget(io, profile, reference, (target) =>
+    askCluster(target, (client) => compareKeys(snapshot, client, prefix, io.signal)),
+  );
+}
+
+function formatFolder({ prefix, entries }: Folder, isCompared: boolean): string[] {
+  const rows = entries
+    .slice(0, MOST_ROWS)
+    .map((entry) => [
+      abbreviateKey(entry.name.slice(prefix.length) || entry.name),
+      entry.isFolder ? String(entry.keys) : '',
+      formatBytes(entry.bytes),
+      ...(isCompared ? [formatChanges(entry)] : []),
+    ]);
+  const head = [
+    prefix === '' ? t`name` : t`below ${abbreviateKey(prefix)}`,
+    t`keys`,
+    t`size`,
+    ...(isCompared ? [t`since then`] : []),
+  ];
+  const others = entries.length - rows.length;
+  return [
+    ...formatTable([head, ...rows]),
+    ...(others > 0 ? [t`${others} more not shown; name a longer beginning, or use --json.`] : []),
+  ];
+}
+
+const formatChanges = ({ isFolder, deleted, changed }: FolderEntry): string =>
+  [
+    ...(deleted > 0 ? [isFolder ? t`${deleted} deleted` : t`deleted`] : []),
+    ...(changed > 0 ? [isFolder ? t`${changed} changed` : t`changed`] : []),
+  ].join(', ');
+
+function formatComparison(
+  { changes, added }: Comparison,
+  { file, profile, prefix }: { file: string; profile: string; prefix: string },
+): string[] {
+  const names = [...changes.keys()].sort();
+  const deleted = names.filter((name) => changes.get(name) === 'deleted');
+  const changed = names.filter((name) => changes.get(name) === 'changed');
+  const list = (title: string, some: readonly string[]): string[] => [
+    ...(some.length > 0 ? [title] : []),
+    ...some.slice(0, MOST_CHANGES).map((name) => `  ${abbreviateKey(name)}`),
+    ...(some.length > MOST_CHANGES ? [t`  and ${some.length - MOST_CHANGES} more; --json has them.`] : []),
+  ];
+  return [
+    '',
+    t`Since then in ${profile}: ${formatCount(deleted.length, 'key')} deleted, ${changed.length} changed, ${added} new.`,
+    ...list(t`Deleted:`, deleted),
+    ...list(t`Changed:`, changed),
+    ...(deleted.length > 0
+      ? [
+          t`To bring back what was deleted:`,
+          `  ${quoteAll(['etcd-wizard', 'snapshot', 'restore-keys', profile, file, '--deleted', '--prefix', formatKey(prefix)])}`,
+        ]
+      : []),
+  ];
+}
+
+const toJson = ({ prefix, entries }: Folder, compared: Comparison | undefined) => ({
+  prefix: formatKey(prefix),
+  entries: entries.map(({ name, isFolder = false, keys, bytes, deleted, changed }) => ({
+    name: formatKey(name),
+    folder: isFolder,
+    keys,
+    bytes,
+    ...(compared && { deleted, changed }),
+  })),
+  ...(compared && {
+    changes: [...compared.changes].map(([key, change]) => ({ key: formatKey(key), change })),
+    added: compared.added,
+  }),
+});

@@ -1,0 +1,121 @@
+/** `uninstall`. */
+
+import { WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { DECLINED } from '../../frontends/run-types.ts';
+import { inspectCertificate } from '../../pki/certificate.ts';
+import { getSnapshotFolder } from '../../profile/snapshots-schema.ts';
+import { type LoadedProfile, ProfileStore } from '../../profile/store.ts';
+import { adviseLogins } from '../../runner/advise-logins.ts';
+import { canAsk, type OperationRequest } from '../../runner/run.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { planUninstall } from './plan.ts';
+
+export interface UninstallOptions {
+  confirm?: string;
+  removePackages?: boolean;
+  dryRun?: boolean;
+  /** The cluster's name can be asked for. */
+  asks?: boolean;
+}
+
+/** @throws WizardError `usage` for another name, `no-terminal` without any */
+export async function buildRequest(
+  io: CommandIo,
+  loaded: LoadedProfile,
+  reference: string,
+  { confirm, removePackages: removesPackages = false, dryRun, asks = canAsk(io) }: UninstallOptions,
+): Promise<OperationRequest> {
+  const { name, hosts } = loaded.profile;
+  const command = quoteAll(['etcd-wizard', 'uninstall', reference, ...(removesPackages ? ['--remove-packages'] : [])]);
+  const before = new ClusterState(io.paths.state, loaded.profile.name);
+  const installedOn = await before.listDone('install-package');
+  const takenOver = await before.listDone('stop-foreign');
+  // The command that goes on with it runs as it is printed.
+  const isAgreed = confirm !== undefined || (await before.read()).uninstall !== undefined;
+  if (!dryRun && confirm !== undefined && confirm !== name)
+    throw new WizardError('usage', t`--confirm names ${confirm}, but the cluster is called ${name}.`, {
+      next: [t`If that is the one to take down: ${command} --confirm ${quote(name)}`],
+    });
+  if (!dryRun && !isAgreed && !asks)
+    throw new WizardError('no-terminal', t`${name} is taken down only if its name is typed.`, {
+      why: t`Nobody can be asked for it here, or --yes forbids questions.`,
+      next: [t`To take it down without a question:`, `${command} --confirm ${quote(name)} --yes`],
+    });
+  const request: OperationRequest = {
+    profile: loaded,
+    profileName: reference,
+    async around(converge, run) {
+      const text = t`${name} is taken down on ${formatList(hosts)}. The plan comes next.`;
+      return isAgreed || (await run.interaction.typeName(name, text)) ? converge(request, run) : DECLINED;
+    },
+    operation: {
+      command,
+      allowed: {},
+      plan: { replace: (cluster) => planUninstall(cluster, { installedOn, removesPackages }) },
+      begin: ({ state }) => state.saveUninstall(command),
+      async conclude({ state }, { findings }) {
+        // A host that was off still has its member, which must not meet the next cluster.
+        const left = findings.flatMap(({ id, hosts }) => (id === 'unreachable' ? hosts : []));
+        if (left.length > 0)
+          return [t`${name} is taken down, but not on ${formatList(left)}. Once that is back, go on:`, `  ${command}`];
+        await state.forgetCluster();
+        await forgetDecisions(io, loaded, (await state.read()).ca.client?.certificatePem);
+        return [
+          t`${name} is taken down. Its hosts keep its data in ${`/var/backups/etcd-wizard/${name}`}.`,
+          ...(await adviseLogins(loaded.profile)),
+          ...listNextSteps(loaded, reference, takenOver),
+        ];
+      },
+    },
+  };
+  return request;
+}
+
+/**
+ * A member that was not reached must not meet the next cluster under the token that it knows. The CA is another one if the cluster ended
+ * while it was being replaced.
+ */
+async function forgetDecisions(io: CommandIo, loaded: LoadedProfile, caPem: string | undefined): Promise<void> {
+  await new ProfileStore(io.paths.config).record(loaded, ({ etcd: { token: _, ...etcd } = {}, ca, ...file }) => ({
+    ...file,
+    ...(Object.keys(etcd).length > 0 && { etcd }),
+    ...(ca && {
+      ca: { ...ca, ...(ca.fingerprint && caPem && { fingerprint: inspectCertificate(caPem).fingerprint }) },
+    }),
+  }));
+}
+
+function listNextSteps(
+  { stored, path, file, profile }: LoadedProfile,
+  reference: string,
+  takenOver: readonly string[],
+): string[] {
+  const { snapshots } = profile;
+  const former = profile.hosts.filter(({ name }) => takenOver.includes(name));
+  return [
+    ...(former.length > 0
+      ? [
+          t`Another etcd ran on ${formatList(former)} before. If its data was not moved aside, this starts it again there:`,
+          '  sudo systemctl enable --now etcd',
+        ]
+      : []),
+    ...(snapshots
+      ? [t`The snapshots that the hosts have saved stay there, in ${getSnapshotFolder(profile.name, snapshots)}.`]
+      : []),
+    ...(snapshots?.copies
+      ? [
+          t`So do the copies in ${snapshots.copies.to}. This machine keeps their password, in its folder of the cluster.`,
+        ]
+      : []),
+    ...(!stored && file.etcd?.token !== undefined
+      ? [t`Take the line "token" under etcd out of ${path} before you build another cluster with it.`]
+      : []),
+    t`The profile and the CA are kept on this machine. To build a new, empty cluster with them:`,
+    `  etcd-wizard replay ${quote(reference)}`,
+    ...(stored ? [t`Or to delete the profile:`, `  etcd-wizard profile delete ${quote(reference)}`] : []),
+  ];
+}

@@ -1,0 +1,73 @@
+/** What the app proposes to upgrade a saved cluster to. */
+
+import { readdir } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import type { Upgrades } from '../../../components/operations.ts';
+import { t } from '../../base/language.ts';
+import { findNewestRelease } from '../../engine/archive/newest-release.ts';
+import { rateRelease } from '../../etcd/known-faults.ts';
+import { findOldest, listNextReleases } from '../../etcd/next-releases.ts';
+import { parseReleaseName } from '../../etcd/release.ts';
+import { LATEST_RELEASES } from '../../etcd/release-table.ts';
+import { compareMembers, compareVersions, getMinorVersion } from '../../etcd/versions.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { getArchiveSource } from '../../plan/archive.ts';
+import { RELEASES_URL } from '../../profile/releases.ts';
+import { openProfile } from '../../profile/store.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { expandHome } from '../../state/paths.ts';
+import { buildRequest } from './run.ts';
+
+/** @throws WizardError as `upgrade` does */
+export async function listUpgrades(io: CommandIo, name: string): Promise<Upgrades> {
+  const loaded = await openProfile(io, name);
+  const { install, archives: all } = loaded.profile.etcd;
+  const archives = install === 'archive' ? all : [];
+  const present = parseReleaseName(archives.map(getArchiveSource)[0] ?? '')?.version;
+  // Refuses what the command refuses.
+  await buildRequest(io, loaded, name, { to: present });
+  if (present === undefined) {
+    const { resolved } = await new ClusterState(io.paths.state, loaded.profile.name).read();
+    const oldest = findOldest(resolved?.versions);
+    const next = oldest === undefined ? [] : listNextReleases(oldest, await listPublished(io, oldest));
+    return { releases: next.map((value) => ({ value, text: value })) };
+  }
+  const places = archives.flatMap(({ path, arch }) =>
+    path === undefined ? [] : { arch, folder: dirname(resolve(expandHome(path, io.environment.HOME || undefined))) },
+  );
+  // Each kind of processor needs its archive.
+  const local = await Promise.all(places.map(listLocalReleases));
+  const known = local.length === 0 ? undefined : local.reduce((both, each) => both.filter((one) => each.includes(one)));
+  const isOfficial = archives.every(({ url }) => url?.startsWith(`${RELEASES_URL}/`));
+  const next = listNextReleases(present, isOfficial ? await listPublished(io, present) : known);
+  const sound = next.filter((each) => rateRelease(each).isRecommended);
+  return {
+    present,
+    // Of local archives there may be no better one.
+    releases: (sound.length > 0 ? sound : next).map((value, index) => {
+      const step = getMinorVersion(value) === getMinorVersion(present) ? t`fixes only` : t`the next minor version`;
+      return {
+        value,
+        text: `${value}   ${step}${sound.length === 0 ? t` (has known faults)` : index === 0 ? t` (recommended)` : ''}`,
+      };
+    }),
+    folder: places[0]?.folder,
+  };
+}
+
+/** The newest published patch release of the present minor version and of the next one. */
+function listPublished(io: CommandIo, present: string): Promise<string[]> {
+  const reachable = LATEST_RELEASES.filter(
+    (each) => compareVersions(each, getMinorVersion(present)) >= 0 && compareMembers([present, each]) !== 'too-far',
+  );
+  return Promise.all(reachable.map((each) => findNewestRelease(each, io)));
+}
+
+/** Versions whose archive for this processor is in the folder. */
+async function listLocalReleases({ folder, arch }: { folder: string; arch: string }): Promise<string[]> {
+  const names = await readdir(folder).catch((): string[] => []);
+  return names.flatMap((name) => {
+    const release = parseReleaseName(name);
+    return release?.arch === arch && name.endsWith('.tar.gz') ? release.version : [];
+  });
+}

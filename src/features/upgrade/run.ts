@@ -1,0 +1,168 @@
+/** `upgrade`: a snapshot, then a replay with other archives. If a member does not come back, the old etcd does. */
+
+import { join, resolve } from 'node:path';
+import { asWizardError, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
+import type { Operation } from '../../engine/options.ts';
+import { rateRelease } from '../../etcd/known-faults.ts';
+import { findOldest } from '../../etcd/next-releases.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { RunEnd } from '../../frontends/run-types.ts';
+import type { RunContext } from '../../plan/interaction.ts';
+import { readProfile } from '../../profile/read.ts';
+import { writeProfile } from '../../profile/rewrite.ts';
+import type { ProfileFile } from '../../profile/schema.ts';
+import type { LoadedProfile } from '../../profile/store.ts';
+import type { ConvergeRequest } from '../../runner/converge.ts';
+import { createOwnFileError } from '../../runner/own-file-error.ts';
+import type { Converge, OperationRequest } from '../../runner/run.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { expandHome } from '../../state/paths.ts';
+import { withRelease } from './edit.ts';
+
+export interface UpgradeOptions {
+  to?: string;
+  archive?: string[];
+  snapshots?: string;
+}
+
+/** @throws WizardError `bad-input` if etcd does not come from release archives */
+export async function buildRequest(
+  io: CommandIo,
+  loaded: LoadedProfile,
+  reference: string,
+  options: UpgradeOptions,
+): Promise<OperationRequest> {
+  const request = toRelease(loaded, reference, options);
+  return { ...request, around: (converge, run) => upgradeWith(io, { loaded, request, ...options }, converge, run) };
+}
+
+type UpgradeRequest = ConvergeRequest & { operation: Operation };
+
+function toRelease(
+  loaded: LoadedProfile,
+  reference: string,
+  { to, archive: named = [] }: UpgradeOptions,
+): UpgradeRequest {
+  const archive = named.map((each) => expandHome(each));
+  const { name, etcd, runtime, topology } = loaded.profile;
+  const command = quoteAll([
+    ...['etcd-wizard', 'upgrade', reference],
+    ...(to ? ['--to', to] : []),
+    ...archive.flatMap((each) => ['--archive', each]),
+  ]);
+  const isPod = runtime === 'static-pod' || topology === 'stacked';
+  const isPackage = !isPod && (etcd.install ?? 'package') === 'package';
+  if (isPackage && to === undefined && archive.length === 0)
+    return {
+      profile: loaded,
+      profileName: reference,
+      operation: {
+        command,
+        allowed: { packages: 'upgrade', savesSnapshot: true, interrupts: true },
+        journal: { kind: 'packages' },
+      },
+    };
+  if (etcd.install !== 'archive' && !isPackage)
+    throw new WizardError('bad-input', t`The hosts of ${name} have etcd from elsewhere than a release archive.`, {
+      why: isPod
+        ? t`The image of their pods decides which release it is.`
+        : t`The profile says that it is there already (etcd.install: present).`,
+      next: isPod
+        ? [
+            t`Save the data, set etcd.version in the profile, and run it. Members change one after another:`,
+            `etcd-wizard snapshot save ${quote(reference)}`,
+            `etcd-wizard replay ${quote(reference)}`,
+          ]
+        : [t`To have etcd’s own releases from now on, set etcd.install to archive in the profile, and etcd.version.`],
+    });
+  const edit = (file: ProfileFile) => withRelease(file, { to, archives: archive });
+  const file = edit(loaded.file);
+  const { profile } = readProfile(writeProfile(file), t`${name} with this release`);
+  if (!loaded.stored)
+    throw createOwnFileError(loaded, [
+      t`Write this into it, and run the profile:`,
+      ...(file.etcd?.archives === undefined
+        ? [`etcd: { install: archive, version: "${file.etcd?.version}" }`]
+        : [
+            'etcd: { install: archive, archives: … }',
+            ...file.etcd.archives.map((entry) => `  - ${JSON.stringify(entry)}`),
+          ]),
+      `etcd-wizard replay ${quote(reference)}`,
+    ]);
+  return {
+    profile: { ...loaded, profile },
+    profileName: reference,
+    operation: { command, allowed: { savesSnapshot: true }, journal: { kind: 'release' } },
+    edit: { apply: edit, when: 'planned' },
+  };
+}
+
+/** Where the data is saved before an upgrade. */
+export const getUpgradeFolder = (io: Pick<CommandIo, 'paths'>, cluster: string): string =>
+  join(new ClusterState(io.paths.state, cluster).folder, 'snapshots');
+
+const NO_PACKAGE = t`Its hosts know no later package of etcd. There may be one after "sudo apt-get update" there, or after an upgrade of the distribution.`;
+
+async function upgradeWith(
+  io: CommandIo,
+  { loaded, request, snapshots }: { loaded: LoadedProfile; request: UpgradeRequest; snapshots?: string },
+  converge: Converge,
+  run: RunContext,
+): Promise<RunEnd> {
+  const isPackage = request.operation.allowed.packages === 'upgrade';
+  const given = snapshots ?? getUpgradeFolder(io, loaded.profile.name);
+  const place = { folder: resolve(expandHome(given, io.environment.HOME || undefined)), folderOption: '--snapshots' };
+  let saved: string | undefined;
+  const begin: Operation['begin'] = async (run, transports) => {
+    const { takeSnapshot } = await import('../../engine/snapshot/save.ts');
+    saved ??= (await takeSnapshot(run, transports, place)).file;
+  };
+  try {
+    const upgrade = { ...request, operation: { ...request.operation, begin } };
+    const { outcome, summary, plan } = await converge(upgrade, run);
+    if (outcome === 'nothing-to-do' && isPackage) {
+      const { better } = rateRelease(findOldest(plan.resolved.versions) ?? '');
+      const offer = [
+        t`To have etcd’s own release instead:`,
+        `  etcd-wizard upgrade ${quote(request.profileName)} --to ${better}`,
+      ];
+      return { outcome, summary: [...summary, NO_PACKAGE, ...(better === undefined ? [] : offer)] };
+    }
+    return { outcome, summary: [...summary, ...(saved ? [t`The data as it was before:`, `  ${saved}`] : [])] };
+  } catch (thrown) {
+    const error = asWizardError(thrown);
+    // Package managers have no way back to the older package.
+    if (error.code !== 'partly-applied' || run.signal.aborted || isPackage) throw error;
+    run.emit({ type: 'note', text: t`${error.message} The etcd of before is put back.` });
+    const before: ConvergeRequest = {
+      profile: loaded,
+      profileName: request.profileName,
+      edit: { apply: () => loaded.file, when: 'planned' },
+      operation: {
+        allowed: {
+          ...(error.step === 'start' && { undoesUpgrade: true }),
+          ...(loaded.profile.etcd.install !== 'archive' && { packages: 'return' }),
+        },
+      },
+    };
+    const agreed = { ...run, interaction: { ...run.interaction, acceptPlan: async () => true } };
+    const undone = await converge(before, agreed).then(
+      () => [t`All members have the etcd of before again.`],
+      (failure: unknown) => [t`The etcd of before could not be put back: ${asWizardError(failure).message}`],
+    );
+    throw new WizardError(error.code, error.message, {
+      host: error.host,
+      step: error.step,
+      why: [error.why, ...undone].filter(Boolean).join(' '),
+      evidence: [...error.evidence],
+      next: [
+        t`Mend what kept it from starting, then run this again:`,
+        ...(request.operation.command === undefined ? [] : [request.operation.command]),
+        ...(saved ? [t`The data as it was before is kept:`, saved] : []),
+      ],
+      cause: error,
+    });
+  }
+}

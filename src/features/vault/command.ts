@@ -1,0 +1,40 @@
+/** The command line of `vault`. */
+
+import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { AccessOptions } from '../../runner/connect-options.ts';
+import type { PrepareCommandOptions } from './report.ts';
+
+export function addVaultCommands(program: CliCommand): void {
+  const check = 'etcd-wizard vault check homelab';
+  const prepare = 'etcd-wizard vault prepare homelab';
+  const vault = program
+    .command('vault')
+    .description('check or set up HashiCorp Vault (or OpenBao) to sign certificates')
+    .examples(check, `${prepare} --dry-run`, prepare);
+  vault
+    .command('check')
+    .argument(...PROFILE)
+    .description('check the connection, your login and the roles (exit code 0: fine, 1: a check failed)')
+    .accessOptions()
+    .examples(check, `${check} --vault-credentials ./homelab-vault-credentials.env`)
+    .runs(async (io, profile: string, options: AccessOptions) =>
+      (await import('./check.ts')).checkVault(io, profile, options),
+    );
+  vault
+    .command('prepare')
+    .argument(...PROFILE)
+    .description('set up what the profile needs: mounts, a CA, roles, policies, and a login for each host')
+    .option('--dry-run', 'show it as commands, and stop (exit code 0: nothing to do, 2: changes)')
+    .option('--out <file>', 'file to write the new logins to; default: ./NAME-vault-credentials.env')
+    .option('--root-mount <name>', 'mount of the root CA; made if it is missing. Default: pki-root for the mount pki')
+    .option('--change-existing', 'also change what is there and differs')
+    .repeatableOption('--new-credentials <host>', 'make a new secret for this host, client or login')
+    .repeatableOption(
+      '--new-host <name=address>',
+      'also for a host that is about to join, with its DNS names after blanks',
+    )
+    .examples(`${prepare} --dry-run`, prepare, `${prepare} --new-credentials pi1 --out ./pi1.env`)
+    .runs(async (io, profile: string, options: PrepareCommandOptions) =>
+      (await import('./prepare.ts')).prepareVault(io, profile, options),
+    );
+}

@@ -1,0 +1,238 @@
+/** `vault prepare`. */
+
+import { resolve } from 'node:path';
+import { cleanLine } from '../../base/clean.ts';
+import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { VaultClient } from '../../ca/vault/client.ts';
+import { confirmAddress } from '../../ca/vault/confirm-address.ts';
+import { findCredential } from '../../ca/vault/credentials.ts';
+import { readHealth } from '../../ca/vault/health.ts';
+import type { Identity as LoginIdentity } from '../../ca/vault/identity.ts';
+import { Logins } from '../../ca/vault/logins.ts';
+import { inspectSteps } from '../../ca/vault/prepare/inspect.ts';
+import { listLogins } from '../../ca/vault/prepare/login-steps.ts';
+import { getVaultSettings } from '../../ca/vault/prepare/parts.ts';
+import { performTask, requireTaskRights, type Task } from '../../ca/vault/prepare/perform.ts';
+import { planSteps } from '../../ca/vault/prepare/plan.ts';
+import type { PrepareStep } from '../../ca/vault/prepare/types.ts';
+import { listCredentialVariables, writeCredentials } from '../../ca/vault/prepare/write-credentials.ts';
+import { formatJsonLine } from '../../frontends/headless.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import { openLogFile } from '../../frontends/log-file.ts';
+import { createInteraction } from '../../frontends/run.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { type LoadedProfile, openProfile, ProfileStore } from '../../profile/store.ts';
+import { confirmAction, reportDeclined } from '../../runner/confirm.ts';
+import { ClusterState } from '../../state/cluster.ts';
+import { withNewHosts } from './new-hosts.ts';
+import type { PrepareCommandOptions } from './report.ts';
+import { formatTask, type PrepareRun, printSteps, reportOutcome, toJsonDocument } from './report.ts';
+
+/**
+ * Sets up what a profile needs in Vault, after confirmation, and writes the new credentials to a file.
+ * @returns 0, or 2 for a dry run with changes
+ */
+export async function prepareVault(io: CommandIo, name: string, options: PrepareCommandOptions): Promise<number> {
+  const { loaded, joinCommands } = withNewHosts(await openProfile(io, name), options.newHost ?? [], name);
+  const { profile } = loaded;
+  const settings = getVaultSettings(profile);
+  const steps = planSteps(profile, options.rootMount);
+  const renewals = parseNewCredentials(profile, options.newCredentials);
+  const report = (text: string) => io.err(cleanLine(text));
+  const client = new VaultClient(settings, { signal: io.signal, profileArg: quote(name), now: Date.now, report });
+  const interaction = await createInteraction(io);
+  const { environment } = io;
+  const sources = { profile: profile.name, origin: client.origin, given: io.secrets.vault, environment, interaction };
+  const logins = new Logins(client, sources);
+  try {
+    const canPrompt = io.interactive && !io.flags.json;
+    if (options.dryRun && !canPrompt && (await findCredential(USER_LOGIN, sources)) === undefined) {
+      const shown = steps.map((step) => ({ step }));
+      if (io.flags.json) io.out(formatJsonLine(toJsonDocument(settings, shown)));
+      else printSteps(io.out, settings, shown);
+      io.err(t`Vault was not checked, because there is no token. Set VAULT_TOKEN to leave out what exists already.`);
+      return EXIT.changes;
+    }
+    // Checked before asking for a token. To other requests, an uninitialised Vault answers "sealed".
+    await readHealth(client);
+    await confirmAddress({
+      origin: client.origin,
+      caFile: settings.caFile,
+      now: Date.now,
+      what: t`your token for Vault`,
+      folder: new ClusterState(io.paths.state, profile.name).folder,
+      environment: io.environment,
+      interaction: await createInteraction(io),
+    });
+    const session = await logins.open(USER_LOGIN);
+    const credentialsPath = resolve(options.out ?? `./${profile.name}-vault-credentials.env`);
+    const prepared = { loaded, joinCommands, name, settings, session, renewals, options, credentialsPath };
+    return await applySteps(io, prepared, steps);
+  } finally {
+    await logins.close();
+    await client.close();
+  }
+}
+
+const USER_LOGIN: LoginIdentity = { key: 'prepare', auth: 'token', mount: 'token', subjects: [], label: t`Your token` };
+
+/** Finds the logins for `--new-credentials`, which takes a host, a client or a login. @throws WizardError `usage` */
+function parseNewCredentials(profile: Profile, named: readonly string[]): Set<string> {
+  const identities = listLogins(profile);
+  return new Set(
+    named.map((each) => {
+      const found = identities.find(({ name, principals }) => name === each || principals.includes(each));
+      if (found !== undefined) return found.name;
+      throw new WizardError('usage', t`--new-credentials names no Vault login: ${cleanLine(each)}.`, {
+        next: [t`Possible are: ${identities.flatMap(({ principals }) => principals).join(', ')}`],
+      });
+    }),
+  );
+}
+
+async function applySteps(io: CommandIo, prepared: PrepareRun, steps: readonly PrepareStep[]): Promise<number> {
+  const { settings, session, renewals, options, loaded, name } = prepared;
+  const looked = await inspectSteps(session, steps, Date.now());
+  // With --json, standard output is one final document, so the steps go to standard error.
+  printSteps(io.flags.json ? io.err : io.out, settings, looked);
+  const stops = looked.filter(({ state }) => state.state === 'stop');
+  if (stops.length > 0)
+    throw new WizardError('preflight', t`This Vault cannot be prepared for the profile as it is.`, {
+      why: stops.map(({ state }) => state.seen ?? '').join('\n'),
+      next: [t`Write other names into ca.vault of the profile, or name another mount with --root-mount.`],
+    });
+  const tasks: Task[] = looked.flatMap((each): Task[] => {
+    if (each.state.state === 'missing') return [{ inspected: each, work: 'make' }];
+    const isRenewed = each.step.kind === 'identity' && renewals.has(each.step.identity.name);
+    return isRenewed ? [{ inspected: each, work: 'renew' }] : [];
+  });
+  const changes = looked
+    .filter(({ state }) => state.state === 'different')
+    .map((each): Task => ({ inspected: each, work: 'change' }));
+  if (options.dryRun) {
+    if (io.flags.json) io.out(formatJsonLine(toJsonDocument(settings, looked)));
+    return tasks.length + changes.length > 0 ? EXIT.changes : EXIT.ok;
+  }
+  if (tasks.length > 0 && !(await confirmAction(io, formatQuestion(tasks)))) return reportDeclined(io);
+  const doChanges = changes.length > 0 && (await confirmChanges(io, changes, options));
+  const all = doChanges ? [...tasks, ...changes] : tasks;
+  await requireTaskRights(session, all);
+  await prepareCredentials(prepared, all);
+  const log = openLogFile(io);
+  // In the order of the plan: a role needs its mount, a login its policy.
+  const order = (task: Task) => looked.indexOf(task.inspected);
+  let done = 0;
+  try {
+    for (const task of [...all].sort((one, other) => order(one) - order(other))) {
+      await performTask(session, task, looked, Date.now());
+      done += 1;
+      io.err(`✓ ${cleanLine(formatTask(task))}`);
+      log?.event({ type: 'note', text: formatTask(task) });
+    }
+  } catch (thrown) {
+    const error = addRetryCommand(asWizardError(thrown), done, buildRetryCommand(name, options));
+    log?.error(error);
+    throw error;
+  }
+  reportOutcome(io, looked, prepared, {
+    all,
+    inFile: await listCredentialVariables(prepared.credentialsPath),
+    missing: await saveLoginName(io, loaded),
+    skipped: doChanges ? [] : changes,
+  });
+  return EXIT.ok;
+}
+
+const buildRetryCommand = (
+  name: string,
+  { out, rootMount, changeExisting, newCredentials, newHost = [] }: PrepareCommandOptions,
+): string =>
+  [
+    `etcd-wizard vault prepare ${quote(name)}`,
+    ...newCredentials.map((each) => `--new-credentials ${quote(each)}`),
+    ...newHost.map((each) => `--new-host ${quote(each)}`),
+    ...(out === undefined ? [] : [`--out ${quote(out)}`]),
+    ...(rootMount === undefined ? [] : [`--root-mount ${quote(rootMount)}`]),
+    ...(changeExisting ? ['--change-existing'] : []),
+  ].join(' ');
+
+/** Completed steps stay; the next run continues after them. */
+function addRetryCommand(error: WizardError, done: number, command: string): WizardError {
+  if (done === 0) return error;
+  const { code, message, why, next, evidence } = error;
+  return new WizardError(code, message, {
+    ...(why !== undefined && { why }),
+    next: [...next, t`What was done stays. Go on by the same command:`, command],
+    evidence: [...evidence],
+    partial: true,
+    cause: error,
+  });
+}
+
+function formatQuestion(tasks: readonly Task[]): string {
+  const renewed = tasks.filter(({ work }) => work === 'renew').length;
+  const made = tasks.length - renewed;
+  const parts = [
+    ...(made > 0 ? [t`Make the ${made} ${made === 1 ? t`thing` : t`things`} marked with +`] : []),
+    ...(renewed > 0
+      ? [
+          t`${made > 0 ? t`and give` : t`Give`} ${renewed} ${renewed === 1 ? t`login a new secret` : t`logins new secrets`} (the old ones stop working)`,
+        ]
+      : []),
+  ];
+  return `${parts.join(' ')}?`;
+}
+
+/** Changing existing settings needs its own confirmation or --change-existing; `--yes` is not enough. */
+async function confirmChanges(
+  io: CommandIo,
+  changes: readonly Task[],
+  options: PrepareCommandOptions,
+): Promise<boolean> {
+  if (options.changeExisting) return true;
+  if (io.flags.yes || !io.interactive) return false;
+  return confirmAction(
+    io,
+    t`Change the ${changes.length} marked with ~, too? What uses them now may rely on how they are.`,
+  );
+}
+
+/** Creates the secrets of new logins and writes them to a file. */
+async function prepareCredentials(
+  { loaded: { profile }, name, settings, credentialsPath: path }: PrepareRun,
+  tasks: readonly Task[],
+): Promise<void> {
+  const logins = tasks.flatMap(({ inspected: { step }, work }) =>
+    step.kind === 'identity' && work !== 'change' ? [{ identity: step.identity, renewed: work === 'renew' }] : [],
+  );
+  if (logins.length === 0) return;
+  const comment = [
+    t`Credentials of the cluster ${profile.name} for Vault at ${settings.address}. Whoever has them can have certificates for it.`,
+    cleanLine(`etcd-wizard replay ${quote(name)} --vault-credentials ${quote(path)}`),
+  ];
+  const secrets = await writeCredentials({ path, comment, auth: settings.auth, logins });
+  for (const task of tasks)
+    if (task.inspected.step.kind === 'identity' && task.work !== 'change')
+      task.secret = secrets.get(task.inspected.step.identity.name);
+}
+
+/** Records the role ID or user name in a stored profile that lacks it. @returns the line to add to other profiles */
+async function saveLoginName(io: CommandIo, loaded: LoadedProfile): Promise<string | undefined> {
+  const { auth, roleId, username } = getVaultSettings(loaded.profile);
+  const field = auth === 'approle' ? 'roleId' : 'username';
+  if (auth === 'token' || (auth === 'approle' ? roleId : username) !== undefined) return undefined;
+  const value = getLoginPattern(loaded.profile);
+  const isWritten = await new ProfileStore(io.paths.config).record(loaded, (file) => ({
+    ...file,
+    ca: { ...file.ca, ...(file.ca?.vault && { vault: { ...file.ca.vault, [field]: value } }) },
+  }));
+  return isWritten ? undefined : `${field}: "${value}"`;
+}
+
+/** With `{host}` if each host has its own login. */
+function getLoginPattern(profile: Profile): string {
+  const [first] = listLogins(profile);
+  return first?.shared === false ? `${profile.name}-{host}` : profile.name;
+}

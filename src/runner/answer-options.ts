@@ -1,0 +1,27 @@
+/** A flag for a question of the wizard. */
+
+import { Option } from 'commander';
+import { t } from '../base/language.ts';
+import { toFlagName } from '../wizard/preset-answers.ts';
+import { MULTI_VALUE_KINDS } from '../wizard/questions/common.ts';
+import type { Question } from '../wizard/types.ts';
+import { collectValue } from './cli-command.ts';
+
+export function createAnswerOption(question: Question): Option {
+  const option = new Option(`--${toFlagName(question.id)} <${getValueName(question)}>`, formatQuestionHelp(question));
+  return MULTI_VALUE_KINDS.includes(question.kind)
+    ? option.argParser((value: string, before: string[] | undefined) => collectValue(value, before ?? []))
+    : option;
+}
+
+const NAMES: Readonly<Record<string, string>> = { choice: 'choice', number: 'n', hosts: 'lines', names: 'host=names' };
+const getValueName = ({ kind }: Question): string =>
+  NAMES[kind] ?? (MULTI_VALUE_KINDS.includes(kind) ? 'list' : 'text');
+
+/** "Which CA signs the certificates? self-signed, existing, vault (default self-signed)" */
+function formatQuestionHelp({ title, choices, default: preset }: Question): string {
+  const offered = choices?.({}).map(({ value }) => value) ?? [];
+  const byDefault = preset({}, { takenNames: [] });
+  const some = offered.length > 0 ? ` ${offered.join(', ')}` : '';
+  return `${title}${some}${byDefault === '' ? '' : t` (default ${byDefault})`}`;
+}

@@ -1,0 +1,68 @@
+/** Definitions and options shared by the commands. */
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { parseDuration } from '../base/duration.ts';
+import type { CommandIo } from '../frontends/io.ts';
+
+export const PROFILE = ['<profile>', 'name of a saved profile, or path of a file'] as const;
+
+/** @returns the exit code */
+type Work = (io: CommandIo, ...args: never[]) => Promise<number>;
+/** Runs a command's function with its arguments and options. */
+type Start = (work: Work, args: unknown[]) => Promise<void>;
+
+export class CliCommand extends Command {
+  readonly #start: Start;
+
+  constructor(start: Start, name?: string) {
+    super(name);
+    this.#start = start;
+  }
+
+  override createCommand(name?: string): CliCommand {
+    return new CliCommand(this.#start, name);
+  }
+
+  /** Sets the function that the command runs. */
+  runs(work: Work): this {
+    // commander appends the command itself to the arguments and options.
+    return this.action((...args: unknown[]) => this.#start(work, args.slice(0, -1)));
+  }
+
+  examples(...lines: string[]): this {
+    return this.addHelpText('before', `Examples:\n${lines.map((line) => `  ${line}`).join('\n')}\n`);
+  }
+
+  repeatableOption(flags: string, description: string): this {
+    const option = new Option(flags, `${description}; may be given several times`);
+    return this.addOption(option.argParser(collectValue).default([], 'none'));
+  }
+
+  credentialOptions(): this {
+    return this.option('--cacert <file>', 'file with the CA’s certificate; or set ETCDCTL_CACERT')
+      .option('--cert <file>', 'file with your certificate; or set ETCDCTL_CERT')
+      .option('--key <file>', 'file with its key; or set ETCDCTL_KEY');
+  }
+
+  accessOptions(): this {
+    return this.option('--accept-new-host-keys', 'trust SSH host keys not seen before; one that changed still stops')
+      .option('--sudo-password-file <file>', 'file with the sudo password; or set ETCD_WIZARD_SUDO_PASSWORD')
+      .option('--ssh-password-file <file>', 'file with the SSH password; or set ETCD_WIZARD_SSH_PASSWORD')
+      .option(
+        '--ca-passphrase-file <file>',
+        'file with the passphrase of the CA’s key; or set ETCD_WIZARD_CA_PASSPHRASE',
+      )
+      .option('--vault-credentials <file>', 'file with logins for Vault, as "vault prepare" writes it');
+  }
+}
+
+export const collectValue = (value: string, before: string[]): string[] => [...before, value];
+
+/** Parser of a time; a plain number are seconds. @param minimum in seconds */
+export const parseSeconds =
+  (minimum: number) =>
+  (value: string): number => {
+    const number = parseDuration(value, 1);
+    if (number === undefined || number < minimum || number > 3600)
+      throw new InvalidArgumentError(`expected seconds between ${minimum} and 3600`);
+    return number;
+  };

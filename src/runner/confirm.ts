@@ -1,0 +1,33 @@
+/** Confirmation for changes outside a replay's plan. */
+
+import { EXIT, WizardError } from '../base/errors.ts';
+import { t } from '../base/language.ts';
+import { formatJsonLine } from '../frontends/headless.ts';
+import type { CommandIo } from '../frontends/io.ts';
+
+type ConfirmIo = Pick<CommandIo, 'flags' | 'interactive' | 'stdin' | 'stderr' | 'signal' | 'environment'>;
+
+/** Asks the user unless `--yes` is given. @throws WizardError `no-terminal` without a terminal and without `--yes` */
+export async function confirmAction(io: ConfirmIo, question: string): Promise<boolean> {
+  if (io.flags.yes) return true;
+  if (!io.interactive) {
+    throw new WizardError('no-terminal', t`Confirmation needed: ${question}`, {
+      why: t`There is no terminal for questions.`,
+      next: [t`Read the output above. To confirm, run the same command again with --yes.`],
+    });
+  }
+  const { createPrompter } = await import('../frontends/plain/prompter.ts');
+  const prompter = createPrompter(io);
+  try {
+    return await prompter.confirm(question, false);
+  } finally {
+    prompter.close();
+  }
+}
+
+/** @returns 0 */
+export function reportDeclined(io: Pick<CommandIo, 'out' | 'err' | 'flags'>): number {
+  if (io.flags.json) io.out(formatJsonLine({ declined: true }));
+  else io.err(t`Nothing was changed.`);
+  return EXIT.ok;
+}

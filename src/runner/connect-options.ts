@@ -1,0 +1,51 @@
+/** Connection options shared by all commands: known hosts, passwords and prompts. */
+
+import { WizardError } from '../base/errors.ts';
+import type { CommandIo } from '../frontends/io.ts';
+import type { ConnectHost, ConnectOptions } from '../hosts/connect.ts';
+import type { Transport } from '../hosts/transport.ts';
+
+/** Flags of all commands that reach hosts or a CA. */
+export interface AccessOptions {
+  acceptNewHostKeys?: boolean;
+  sudoPasswordFile?: string;
+  sshPasswordFile?: string;
+  caPassphraseFile?: string;
+  vaultCredentials?: string;
+}
+
+/** @param access flags; the app has none and prompts for unknown host keys */
+export const buildConnectOptions = (
+  io: Pick<CommandIo, 'environment' | 'paths' | 'secrets'>,
+  questions: ConnectOptions['questions'],
+  signal: AbortSignal,
+  access: AccessOptions = {},
+): ConnectOptions => ({
+  questions,
+  acceptNewHostKeys: access.acceptNewHostKeys ?? false,
+  environment: io.environment,
+  ownKnownHosts: io.paths.knownHosts,
+  sudoPassword: io.secrets.sudoPassword,
+  isPasswordPreset: io.secrets.sshPassword !== undefined,
+  accepted: io.secrets.accepted,
+  signal,
+});
+
+/** Connects to all hosts at once, and closes the connections after the work. A host that cannot be reached is its error. */
+export async function withTransports<T>(
+  hosts: readonly ConnectHost[],
+  options: ConnectOptions,
+  work: (opened: ReadonlyMap<string, Transport | WizardError>) => Promise<T>,
+): Promise<T> {
+  // It loads an SSH client, which most diagnoses of endpoints do not need.
+  const opened =
+    hosts.length > 0 ? await (await import('../hosts/connect.ts')).openTransports(hosts, options) : new Map();
+  try {
+    return await work(opened);
+  } finally {
+    const all = [...opened.values()];
+    await Promise.all(
+      all.map((each) => (each instanceof WizardError ? undefined : each.close().catch(() => undefined))),
+    );
+  }
+}

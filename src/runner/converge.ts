@@ -1,0 +1,167 @@
+/** Runs {@link converge} over SSH for `replay`, `plan`, `new` and the app. */
+
+import { hostname } from 'node:os';
+import { quote } from '../base/quote.ts';
+import { createCaSource } from '../ca/source.ts';
+import type { VaultSecrets } from '../ca/vault/secrets.ts';
+import { createMemberService } from '../engine/apply/member-service.ts';
+import { type ConvergeResult, converge } from '../engine/converge.ts';
+import { type ConvergeOptions, REPLAY } from '../engine/options.ts';
+import type { CommandIo, Secrets } from '../frontends/io.ts';
+import { getArchiveSource } from '../plan/archive.ts';
+import { pickCopySecrets } from '../plan/host-copies.ts';
+import type { RunContext } from '../plan/interaction.ts';
+import { withSigningCa } from '../plan/rotation.ts';
+import type { ProfileFile } from '../profile/schema.ts';
+import { type LoadedProfile, ProfileStore } from '../profile/store.ts';
+import { ClusterState } from '../state/cluster.ts';
+import { createRunId } from '../state/run-id.ts';
+import { readSecretFile } from '../state/secret-file.ts';
+import { type AccessOptions, buildConnectOptions } from './connect-options.ts';
+
+/** A run as it is asked for: a replay, unless it names another operation. */
+export interface ConvergeRequest
+  extends Partial<
+    Pick<
+      ConvergeOptions,
+      'operation' | 'dryRun' | 'takeOver' | 'newCaPassphrase' | 'notifySecret' | 'copySecrets' | 'onPlanned'
+    >
+  > {
+  profile: LoadedProfile;
+  /** As typed by the user. */
+  profileName: string;
+  /**
+   * A change of the stored profile, made when the plan is accepted, when an external CA has signed what the plan needs, or after
+   * the final verification.
+   */
+  edit?: { apply(file: ProfileFile): ProfileFile; when: 'planned' | 'signed' | 'verified' };
+}
+
+export async function convergeOverSsh(
+  io: CommandIo,
+  request: ConvergeRequest,
+  access: AccessOptions,
+  run: RunContext,
+): Promise<ConvergeResult> {
+  const { interaction, emit, signal } = run;
+  const { openTransports } = await import('../hosts/connect.ts');
+  const state = new ClusterState(io.paths.state, request.profile.profile.name);
+  const operation = (await request.operation?.open?.(state)) ?? request.operation ?? REPLAY;
+  const profile = withSigningCa(request.profile.profile, await state.cas.rotation());
+  const { copies } = profile.snapshots ?? {};
+  const copySecrets = copies && (request.copySecrets ?? (await state.copies.read()));
+  // Some hosts may still have the secret that an interrupted `notify` was to replace.
+  const continuesAlerts = (await state.operations.read()).some(({ kind }) => kind === 'alerts');
+  const notifySecret = request.notifySecret ?? (continuesAlerts ? await state.notifySecret.read(profile) : undefined);
+  const archives =
+    profile.etcd.archives.length > 0
+      ? (await import('../engine/archive/source.ts')).createArchiveSource({
+          profile,
+          cacheDir: io.paths.cache,
+          environment: io.environment,
+          emit,
+          signal,
+        })
+      : undefined;
+  return converge({
+    ...request,
+    operation,
+    profile,
+    dryRun: request.dryRun ?? false,
+    isUnsaved: request.edit !== undefined || state.revocation !== undefined,
+    takeOver: request.takeOver ?? [],
+    state,
+    ...run,
+    ...(archives && { archives }),
+    ...(notifySecret !== undefined && { notifySecret }),
+    ...(copySecrets && { copySecrets: pickCopySecrets(copies.to, copySecrets) }),
+    waitsForCertificates: io.interactive && !io.flags.json,
+    connect: () =>
+      openTransports([...profile.hosts, ...(operation.formerHost ? [operation.formerHost] : [])], {
+        ...buildConnectOptions(io, interaction, signal, access),
+        onState: (host, state, detail) => emit({ type: 'host', host, state, detail }),
+        onWait: (host, reason) => emit({ type: 'waiting', host, reason }),
+      }),
+    service: createMemberService(profile, (host, reason) => emit({ type: 'waiting', host, reason })),
+    lockOwner: `${io.who.user}@${hostname()} (pid ${io.who.pid})`,
+    runId: () => createRunId(io.paths.state, hostname(), io.who.pid),
+    authority: (transports) =>
+      createCaSource({
+        profile,
+        profileArg: quote(request.profileName),
+        newHost: findNewHost(request),
+        state,
+        transports,
+        interaction,
+        caPassphrase: io.secrets.caPassphrase ?? request.newCaPassphrase,
+        vault: io.secrets.vault,
+        environment: io.environment,
+        signal,
+        report: (text) => emit({ type: 'note', text }),
+        now: Date.now,
+      }),
+    record: (decided) => saveResolvedSettings(io, request, decided),
+    now: Date.now,
+  });
+}
+
+/** The host that joins, if the profile's file does not have it yet. */
+function findNewHost({ profile: { profile, file }, operation }: ConvergeRequest): string | undefined {
+  const host = profile.hosts.find(({ name }) => name === operation?.allowed.joining);
+  if (host === undefined || file.hosts.some(({ name }) => name === host.name)) return undefined;
+  return [`${host.name}=${host.address}`, ...host.dnsNames].join(' ');
+}
+
+/** Writes only to a stored profile, and only if a value changes. */
+async function saveResolvedSettings(
+  io: CommandIo,
+  { profile, edit }: ConvergeRequest,
+  { token, caFingerprint, archives, verified, waits }: Parameters<ConvergeOptions['record']>[0],
+): Promise<void> {
+  await new ProfileStore(io.paths.config).record(profile, (stored) => {
+    const isReached = { planned: true, signed: !waits, verified };
+    const file = edit && isReached[edit.when] ? edit.apply(stored) : stored;
+    return {
+      ...file,
+      etcd: {
+        ...file.etcd,
+        token,
+        ...(file.etcd?.archives && { archives: addChecksums(file.etcd.archives, archives) }),
+      },
+      ...(caFingerprint !== undefined && { ca: { ...file.ca, fingerprint: caFingerprint } }),
+    };
+  });
+}
+
+const addChecksums = (entries: Entries, decided: Decided): Entries =>
+  entries.map((entry) => {
+    const known = decided?.[entry.arch];
+    return known === undefined || entry.sha256 !== undefined || known.source !== getArchiveSource(entry)
+      ? entry
+      : { ...entry, sha256: known.sha256 };
+  });
+type Entries = NonNullable<NonNullable<ProfileFile['etcd']>['archives']>;
+type Decided = Parameters<ConvergeOptions['record']>[0]['archives'];
+
+/** Reads secrets from the files that flags name. Flags never hold secrets themselves. */
+export async function loadSecretFiles(io: CommandIo, access: AccessOptions): Promise<CommandIo> {
+  const from = async (file: string | undefined, given: string | undefined) =>
+    file === undefined ? given : await readSecretFile(file);
+  const secrets = {
+    ...io.secrets,
+    sudoPassword: await from(access.sudoPasswordFile, io.secrets.sudoPassword),
+    sshPassword: await from(access.sshPasswordFile, io.secrets.sshPassword),
+    caPassphrase: await from(access.caPassphraseFile, io.secrets.caPassphrase),
+    ...(access.vaultCredentials !== undefined && {
+      vault: await mergeVaultCredentials(access.vaultCredentials, io.secrets.vault),
+    }),
+  };
+  return { ...io, secrets };
+}
+
+/** The file overrides the environment, because it was named for this run. */
+async function mergeVaultCredentials(path: string, given: Secrets['vault']): Promise<VaultSecrets> {
+  const { readCredentialsFile } = await import('../ca/vault/credentials-file.ts');
+  const { byVariable, ...token } = await readCredentialsFile(path);
+  return { ...given, ...token, byVariable: { ...given?.byVariable, ...byVariable } };
+}

@@ -1,0 +1,125 @@
+/** Finds existing CAs: kubeadm's etcd CA on a host or on this machine, or a file that the user named. */
+
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { HostFacts } from '../base/facts.ts';
+import { t } from '../base/language.ts';
+import { readRegularFile, UnreadableFileError } from '../base/regular-file.ts';
+import type { CommandIo } from '../frontends/io.ts';
+import type { CertificateInfo } from '../pki/types.ts';
+import { expandHome } from '../state/paths.ts';
+import type { CaFacts, FoundCa } from '../wizard/types.ts';
+
+const CERTIFICATE = '/etc/kubernetes/pki/etcd/ca.crt';
+const KEY = '/etc/kubernetes/pki/etcd/ca.key';
+/** Certificate files are smaller. Guards against a device or disk image named by mistake. */
+const MAX_BYTES = 1024 * 1024;
+
+export const CA_FACTS = { files: [CERTIFICATE], secrets: [KEY] };
+
+/** Undefined if the file is missing or not a CA certificate. */
+export async function findCaInFacts(files: HostFacts['files']): Promise<FoundCa | undefined> {
+  const content = files[CERTIFICATE]?.content;
+  if (content === undefined) return undefined;
+  return describeCa(Buffer.from(content), files[KEY] !== undefined);
+}
+
+/** Undefined if it is missing or not readable. */
+export async function findLocalCa(): Promise<FoundCa | undefined> {
+  const content = await readIfReadable(CERTIFICATE);
+  return content === undefined ? undefined : describeCa(content, existsSync(KEY));
+}
+
+async function describeCa(content: Buffer, hasKey: boolean): Promise<FoundCa | undefined> {
+  const { info } = await readCertificateFile(content);
+  if (info?.isCa !== true) return undefined;
+  return {
+    name: info.commonName ?? info.subject,
+    fingerprint: info.fingerprint,
+    certFile: CERTIFICATE,
+    ...(hasKey && { keyFile: KEY }),
+  };
+}
+
+/** Facts about a CA certificate that decide the wizard's next questions. Undefined if unreadable; the later check reports why. */
+export async function inspectCaFile(
+  io: Pick<CommandIo, 'environment'> & { secrets?: Pick<CommandIo['secrets'], 'caPassphrase'> },
+  file: string,
+): Promise<CaFacts | undefined> {
+  const path = (name: string) => expandHome(name, io.environment.HOME || undefined);
+  const content = await readIfReadable(path(file));
+  const { info, holdsKey, isLocked } =
+    content === undefined ? {} : await readCertificateFile(content, io.secrets?.caPassphrase);
+  if (isLocked) return { name: t`a PKCS#12 file with a password`, selfSigned: true, mayHaveBelow: true, keyFile: file };
+  if (info === undefined) return undefined;
+  const stem = file.replace(/\.(pem|crt|cer|cert|der)$/i, '');
+  const folder = dirname(file);
+  const guesses = [
+    `${stem}.key`,
+    `${stem}-key.pem`,
+    `${stem}.key.pem`,
+    join(folder, 'ca.key'),
+    join(folder, 'ca-key.pem'),
+    // Where easy-rsa and openssl’s CA.pl keep it.
+    join(folder, 'private/ca.key'),
+    join(folder, 'private/cakey.pem'),
+  ];
+  let keyFile = holdsKey ? file : undefined;
+  for (const guess of guesses) if (keyFile === undefined && existsSync(path(guess))) keyFile = guess;
+  return {
+    name: info.commonName ?? info.subject,
+    selfSigned: info.selfSigned,
+    mayHaveBelow: info.isCa && info.pathLength !== 0,
+    ...(keyFile !== undefined && { keyFile }),
+  };
+}
+
+interface CertificateFile {
+  /** The CA that would sign; undefined if there is no certificate. */
+  info?: CertificateInfo;
+  holdsKey?: boolean;
+  /** PKCS#12 with a password that is not known yet, whatever the file's name is. */
+  isLocked?: boolean;
+}
+
+/** Accepts any format that the later check accepts. */
+async function readCertificateFile(content: Buffer, password?: string): Promise<CertificateFile> {
+  try {
+    const [{ readPkiFile }, { parseCertificate }, { findLowestCa }] = await Promise.all([
+      import('../pki/pki-file.ts'),
+      import('../pki/certificate.ts'),
+      import('../pki/chain-order.ts'),
+    ]);
+    const { certificates, keys, pkcs12Files } = readPkiFile(content);
+    const [container] = pkcs12Files;
+    const opened =
+      container && ((await openContainer(container, '')) ?? (password && (await openContainer(container, password))));
+    if (container !== undefined && !opened) return { isLocked: true };
+    return {
+      info: findLowestCa([...certificates, ...(opened ? opened.certificates : [])].map(parseCertificate))?.info,
+      holdsKey: keys.length + (opened ? opened.keys.length : 0) > 0,
+    };
+  } catch {
+    // Not a certificate file: the later check reports it.
+    return {};
+  }
+}
+
+async function openContainer(container: Buffer, password: string) {
+  const { openPkcs12 } = await import('../pki/pkcs12-reader.ts');
+  try {
+    return openPkcs12(container, password);
+  } catch {
+    return undefined;
+  }
+}
+
+async function readIfReadable(path: string): Promise<Buffer | undefined> {
+  try {
+    return (await readRegularFile(path, MAX_BYTES)).bytes;
+  } catch (cause) {
+    // Missing or unreadable: the later check reports it with the fix.
+    if (cause instanceof UnreadableFileError) return undefined;
+    throw cause;
+  }
+}

@@ -1,0 +1,145 @@
+/** Health checks for a profile's cluster, with this machine's client certificate and SSH tunnels as fallback. */
+
+import { asWizardError, WizardError } from '../base/errors.ts';
+import { t } from '../base/language.ts';
+import { nameProgram } from '../base/program-name.ts';
+import { listMembers, type Member } from '../etcd/members.ts';
+import type { CommandIo } from '../frontends/io.ts';
+import type { Dial } from '../health/connect.ts';
+import { getQuota } from '../health/database-size.ts';
+import { createSizeRecorder } from '../health/size-log.ts';
+import type { HealthSource } from '../health/types.ts';
+import type { Transport } from '../hosts/transport.ts';
+import { listUnfinished } from '../plan/unfinished.ts';
+import { formatUpgradeCommand } from '../plan/upgrade-command.ts';
+import { hasLimitedClients } from '../profile/client-access.ts';
+import type { Profile } from '../profile/schema.ts';
+import { ClusterState, readMemberAccess } from '../state/cluster.ts';
+import { describeOutdatedPack } from '../state/last-pack.ts';
+import { buildConnectOptions } from './connect-options.ts';
+
+/**
+ * @param profileArg the profile as typed by the user, quoted, for commands in messages
+ * @throws WizardError `not-looked` without a usable client certificate on this machine
+ */
+export async function openProfileHealth(
+  io: CommandIo,
+  profile: Profile,
+  profileArg = profile.name,
+): Promise<HealthSource> {
+  const state = new ClusterState(io.paths.state, profile.name);
+  const access = await readClientState(() => readMemberAccess(profile, state));
+  if (!access) {
+    throw new WizardError('not-looked', t`No client certificate of ${profile.name} is on this machine.`, {
+      why: t`etcd answers only clients that show one. A replay makes it, on the machine that runs the replay.`,
+      next: [`etcd-wizard replay ${profileArg}`],
+    });
+  }
+  const { createHealthSource } = await import('../health/watch.ts');
+  const { inspectCertificates } = await import('../pki/certificate.ts');
+  const issued = await readClientState(() => state.issued());
+  const recorded = Object.entries(issued).flatMap(([id, { certificatePem }]) => {
+    const [member = '', use = ''] = id.split('/');
+    const [certificate] = inspectCertificates(certificatePem);
+    return certificate && profile.hosts.some(({ name }) => name === member) ? [{ member, use, certificate }] : [];
+  });
+  const tunnels = new SshTunnels(io, profile);
+  const { snapshots, notify } = profile;
+  const checks = snapshots || notify ? await import('./check-timers.ts') : undefined;
+  const source = createHealthSource({
+    title: profile.name,
+    endpoints: listMembers(profile).map(({ name, clientUrl }) => ({ name, url: clientUrl })),
+    ...access,
+    expected: listMembers(profile),
+    recorded,
+    renewsOnHosts: profile.ca.vault?.renewOnHosts,
+    dialers: new Map(listMembers(profile).map((member) => [member.name, tunnels.dialer(member)])),
+    ...(snapshots && { checkSnapshots: checks?.createSnapshotCheck(profile, snapshots, tunnels) }),
+    ...(notify && { checkNotices: checks?.createNotifyCheck(profile, tunnels) }),
+    upgradeTo: (version) => formatUpgradeCommand(profile, profileArg, version),
+    quotaBytes: getQuota(profile.etcd.extraArgs),
+    recordSize: createSizeRecorder(state.folder),
+    // Damaged records keep no member from being asked.
+    readRecords: nowAndThen(() => readRecords(state, profile, profileArg).catch(() => ({}))),
+    ...(hasLimitedClients(profile) && { enableLimits: nameProgram(`etcd-wizard replay ${profileArg}`) }),
+    readDrill: nowAndThen(() => state.lastDrill.read()),
+    onClose: () => void tunnels.close(),
+  });
+  return {
+    ...source,
+    async sample() {
+      const health = await source.sample();
+      if (health.state === 'healthy') await state.lastHealthy.touch(Date.now());
+      return health;
+    },
+  };
+}
+
+async function readRecords(state: ClusterState, profile: Profile, profileArg: string) {
+  const outdated = await describeOutdatedPack(state, profile, profileArg);
+  return { unfinished: listUnfinished(await state.read(), profileArg), warnings: outdated ? [outdated] : [] };
+}
+
+/** Only a run in another window changes these files, and reading them with each sample takes longer than the sample’s own work. */
+const READ_AGAIN_MS = 5000;
+
+function nowAndThen<T>(read: () => Promise<T>): () => Promise<T> {
+  let last: { at: number; result: Promise<T> } | undefined;
+  return () => {
+    const now = performance.now();
+    if (last === undefined || now - last.at >= READ_AGAIN_MS) last = { at: now, result: read() };
+    return last.result;
+  };
+}
+
+/** Unreadable local state says nothing about the cluster, so `health` must not report a lost quorum. */
+async function readClientState<T>(read: () => Promise<T>): Promise<T> {
+  try {
+    return await read();
+  } catch (thrown) {
+    const { code, message, why, next } = asWizardError(thrown);
+    if (code !== 'state') throw thrown;
+    throw new WizardError('not-looked', message, { why, next: [...next], cause: thrown });
+  }
+}
+
+/** SSH connections, opened without prompts when an endpoint cannot be dialled directly. */
+export class SshTunnels {
+  readonly #open = new Map<string, Promise<Transport>>();
+  readonly #io: CommandIo;
+  readonly #profile: Profile;
+
+  constructor(io: CommandIo, profile: Profile) {
+    this.#io = io;
+    this.#profile = profile;
+  }
+
+  /** Dials the member's client port from its host. */
+  dialer({ name, address, clientPort }: Member): Dial {
+    return async () => (await this.open(name)).dial(address, clientPort);
+  }
+
+  /** One connection for each host, until `close`. @param name of the member */
+  open(name: string): Promise<Transport> {
+    let transport = this.#open.get(name);
+    if (transport === undefined) {
+      transport = this.#connect(name);
+      // Removes a failed connection, so that the next sample retries.
+      transport.catch(() => this.#open.delete(name));
+      this.#open.set(name, transport);
+    }
+    return transport;
+  }
+
+  async close(): Promise<void> {
+    for (const transport of this.#open.values()) await transport.then((each) => each.close()).catch(() => undefined);
+  }
+
+  async #connect(name: string): Promise<Transport> {
+    const host = this.#profile.hosts.find((each) => each.name === name);
+    if (host === undefined) throw new RangeError(`no host ${name}`);
+    const { openTransport } = await import('../hosts/connect.ts');
+    const questions = { acceptHostKey: async () => false, secret: async () => undefined };
+    return openTransport(host, buildConnectOptions(this.#io, questions, this.#io.signal));
+  }
+}

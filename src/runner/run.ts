@@ -1,0 +1,98 @@
+import { asWizardError, EXIT, WizardError } from '../base/errors.ts';
+import { t } from '../base/language.ts';
+import { quote } from '../base/quote.ts';
+import type { ConvergeResult } from '../engine/converge.ts';
+import { formatJsonLine } from '../frontends/headless.ts';
+import type { CommandIo } from '../frontends/io.ts';
+import { openLogFile } from '../frontends/log-file.ts';
+import { createInteraction, runWithFrontend, shortenPreflightError } from '../frontends/run.ts';
+import type { RunEnd } from '../frontends/run-types.ts';
+import type { Emit } from '../plan/events.ts';
+import type { RunContext } from '../plan/interaction.ts';
+import { formatPlan, toPlanJson } from '../plan/render.ts';
+import { openProfile } from '../profile/store.ts';
+import { ClusterState } from '../state/cluster.ts';
+import { describeOutdatedPack, formatExportCommand, readLastPack } from '../state/last-pack.ts';
+import type { AccessOptions } from './connect-options.ts';
+import { type ConvergeRequest, convergeOverSsh } from './converge.ts';
+
+export type Converge = (request: ConvergeRequest, run: RunContext) => Promise<ConvergeResult>;
+
+export interface OperationRequest extends ConvergeRequest {
+  /** Asks before the run, or adds to its end. */
+  around?(converge: Converge, run: RunContext): Promise<RunEnd>;
+}
+
+/** `--yes` forbids questions that it does not answer. */
+export const canAsk = ({ interactive, flags }: CommandIo): boolean => interactive && !flags.json && !flags.yes;
+
+/** @throws WizardError */
+export async function startRequest(
+  io: CommandIo,
+  request: OperationRequest,
+  access: AccessOptions,
+  run: RunContext,
+): Promise<RunEnd> {
+  const converge: Converge = (each, by) => convergeOverSsh(io, each, access, by);
+  const end = await (request.around?.(converge, run) ?? converge(request, run));
+  const advice = end.outcome === 'healthy' ? await adviseNewPack(io, request) : undefined;
+  return advice === undefined ? end : { ...end, summary: [...end.summary, '', advice] };
+}
+
+async function adviseNewPack(io: CommandIo, { profile, profileName, operation }: OperationRequest) {
+  const state = new ClusterState(io.paths.state, profile.profile.name);
+  const profileArg = quote(profileName);
+  // The run may have changed the stored profile.
+  if (await readLastPack(state))
+    return describeOutdatedPack(state, (await openProfile(io, profileName)).profile, profileArg);
+  // Earlier versions kept no record of their packs.
+  return operation?.journal?.kind === 'revocation'
+    ? t`If you keep a pack of this cluster, export a new one: ${formatExportCommand(profileArg)}`
+    : undefined;
+}
+
+export const performRequest = (io: CommandIo, request: OperationRequest, access: AccessOptions): Promise<RunEnd> =>
+  runWithFrontend(io, request.profile.profile.name, (run) => startRequest(io, request, access, run));
+
+/** With `--dry-run` only its plan is shown. @returns the exit code */
+export async function runRequest(
+  io: CommandIo,
+  request: OperationRequest,
+  options: AccessOptions & { dryRun?: boolean },
+): Promise<number> {
+  if (options.dryRun) return planRequest(io, request, options);
+  await performRequest(io, request, options);
+  return EXIT.ok;
+}
+
+/** @param io with the secrets of files that flags name @returns 0 nothing to do, 2 changes */
+export async function planRequest(
+  io: CommandIo,
+  request: ConvergeRequest,
+  options: AccessOptions & { diff?: boolean },
+): Promise<number> {
+  const log = openLogFile(io);
+  let shown: Parameters<typeof formatPlan>[0] | undefined;
+  const emit: Emit = (event) => {
+    log?.event(event);
+    if (event.type === 'plan') shown = event.plan;
+    else if (event.type === 'note') io.err(event.text);
+  };
+  try {
+    const run = { interaction: await createInteraction(io), emit, signal: io.signal };
+    await convergeOverSsh(io, { ...request, dryRun: true }, options, run);
+  } catch (thrown) {
+    log?.error(asWizardError(thrown));
+    // With --json the plan already holds the findings, and standard output must stay one document.
+    if (!(io.flags.json && shown && thrown instanceof WizardError && thrown.code === 'preflight'))
+      throw shortenPreflightError(io, thrown);
+    return thrown.exitCode;
+  } finally {
+    // Also printed if preflight checks failed.
+    if (shown && io.flags.json) io.out(formatJsonLine(toPlanJson(shown)));
+    // Lines of files stay whole.
+    else if (shown) io.out(formatPlan(shown, options).join('\n'), options.diff ? 'as-is' : undefined);
+  }
+  const isDone = shown === undefined || (shown.actions.length === 0 && shown.waiting === undefined);
+  return isDone ? EXIT.ok : EXIT.changes;
+}

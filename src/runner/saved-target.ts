@@ -1,0 +1,40 @@
+import { quoteAll } from '../base/quote.ts';
+import { requireMemberAccess } from '../engine/prove.ts';
+import { listMembers } from '../etcd/members.ts';
+import type { CommandIo } from '../frontends/io.ts';
+import { getQuota } from '../health/database-size.ts';
+import type { NamedTarget } from '../keys/ask-cluster.ts';
+import type { Profile } from '../profile/schema.ts';
+import { ClusterState } from '../state/cluster.ts';
+import { SshTunnels } from './health-source.ts';
+
+/**
+ * The members of a profile, asked with this machine's client certificate, through SSH where there is no direct route.
+ * @param reference the profile as the user typed it
+ * @throws WizardError `state` without a client certificate
+ */
+export async function withSavedTarget<T>(
+  io: CommandIo,
+  profile: Profile,
+  reference: string,
+  work: (target: NamedTarget, tunnels: SshTunnels) => Promise<T>,
+): Promise<T> {
+  const access = await requireMemberAccess(profile, new ClusterState(io.paths.state, profile.name));
+  const tunnels = new SshTunnels(io, profile);
+  try {
+    const members = listMembers(profile);
+    return await work(
+      {
+        cluster: profile.name,
+        members,
+        ...access,
+        dialers: new Map(members.map((member) => [member.name, tunnels.dialer(member)])),
+        quotaBytes: getQuota(profile.etcd.extraArgs),
+        commands: { health: quoteAll(['etcd-wizard', 'health', reference]) },
+      },
+      tunnels,
+    );
+  } finally {
+    await tunnels.close();
+  }
+}

@@ -1,0 +1,168 @@
+/** Starting and stopping a member: what is reported meanwhile, and what an error tells. */
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { getOpenrc } from '../../../src/engine/apply/openrc.ts';
+import { createServiceControl, type ServiceManager } from '../../../src/engine/apply/service.ts';
+import { getSystemd } from '../../../src/engine/apply/systemd.ts';
+import type { ExecOptions, Transport } from '../../../src/hosts/transport.ts';
+
+interface Answer {
+  code?: number;
+  stdout?: string;
+  stderr?: string;
+  /** Lines of progress. */
+  lines?: string[];
+  afterMs?: number;
+}
+
+/** A host that answers by the label of a command. */
+function world(manager: ServiceManager, answers: Record<string, Answer>) {
+  const [ran, states]: [string[], string[]] = [[], []];
+  const exec = async (_script: string, { label = '', onLine, timeoutMs }: ExecOptions = {}) => {
+    ran.push(`${label} ${timeoutMs}`);
+    const { code = 0, stdout = '', stderr = '', lines = [], afterMs = 0 } = answers[label] ?? {};
+    for (const line of lines) onLine?.(line, 'stdout');
+    if (afterMs > 0) await new Promise((resolve) => setTimeout(resolve, afterMs));
+    return { code, stdout: Buffer.from(stdout), stderr: Buffer.from(stderr), elapsedMs: 1 };
+  };
+  const control = createServiceControl(
+    () => manager,
+    (host, state) => states.push(`${host}: ${state}`),
+  );
+  return { control, transport: { host: 'pi1', exec } as unknown as Transport, ran, states };
+}
+
+const systemd = getSystemd('etcd.service');
+const START = 'systemctl start etcd.service';
+const SHOW = 'systemctl show etcd.service';
+const LOGS = 'journalctl -u etcd.service';
+const show = (more: Record<string, string> = {}) =>
+  Object.entries({ ActiveState: 'active', SubState: 'running', Result: 'success', NRestarts: '0', ...more })
+    .map(([key, value]) => `${key}=${value}\n`)
+    .join('');
+
+describe('a member under systemd', () => {
+  afterEach(() => void vi.useRealTimers());
+
+  it.each([
+    [{}, 'active (running)'],
+    [{ ActiveState: 'failed', SubState: 'failed', Result: 'exit-code' }, 'failed (failed), result exit-code'],
+    [{ ActiveState: 'activating', SubState: 'auto-restart', NRestarts: '4' }, 'activating (auto-restart), 4 restarts'],
+  ])('has a state in words: %j', async (values, text) => {
+    const { control, transport } = world(systemd, { [SHOW]: { stdout: show(values) } });
+    expect(await control.state(transport)).toBe(text);
+  });
+
+  it('has a state although systemd leaves out values', async () => {
+    const { control, transport } = world(systemd, { [SHOW]: { stdout: 'Result=success\n' } });
+    expect(await control.state(transport)).toBe('unknown (?)');
+  });
+
+  it('that does not start is reported with its state, its errors and its log', async () => {
+    const { control, transport } = world(systemd, {
+      [START]: { code: 1, stderr: 'Job failed.\n' },
+      [SHOW]: { stdout: show({ ActiveState: 'failed', SubState: 'failed', Result: 'exit-code', NRestarts: '5' }) },
+      [LOGS]: { stdout: 'first\nlast\n' },
+    });
+    await expect(control.start(transport, { restart: false, timeoutMs: 9_999 })).rejects.toMatchObject({
+      code: 'start',
+      message: 'pi1: etcd did not start.',
+      host: 'pi1',
+      why: 'systemd says: failed (failed), result exit-code, 5 restarts.',
+      evidence: ['Job failed.', 'first', 'last'],
+    });
+  });
+
+  it('that starts slowly reports its state every two seconds, and no more once it runs', async () => {
+    vi.useFakeTimers();
+    const { control, transport, states } = world(systemd, {
+      [START]: { afterMs: 5_000 },
+      [SHOW]: { stdout: show({ ActiveState: 'activating', SubState: 'start' }) },
+    });
+    const started = control.start(transport, { restart: false, timeoutMs: 60_000 });
+    await vi.advanceTimersByTimeAsync(5_000);
+    await started;
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(states).toEqual(Array(2).fill('pi1: systemd: activating (start)'));
+  });
+
+  it('that does not stop is reported with its errors', async () => {
+    const { control, transport } = world(systemd, {
+      'systemctl stop etcd.service': { code: 1, stderr: 'Job cancelled.\n' },
+    });
+    await expect(control.stop(transport, { timeoutMs: 1_000 })).rejects.toMatchObject({
+      code: 'remote',
+      message: 'pi1: etcd could not be stopped.',
+      host: 'pi1',
+      step: 'stop',
+      evidence: ['Job cancelled.'],
+    });
+  });
+});
+
+describe('a member under OpenRC', () => {
+  const openrc = getOpenrc({
+    serviceName: 'etcd',
+    confFile: '/etc/etcd/conf.yml',
+    dataDir: '/var/lib/etcd',
+    unitFile: '/etc/init.d/etcd',
+    openrc: { logFile: '/var/log/etcd.log' },
+  } as Parameters<typeof getOpenrc>[0]);
+
+  it('reports each line of progress once, and has time beyond its own limit', async () => {
+    const waits = 'OpenRC: started, etcd does not run';
+    const lines = [waits, waits, ' * a line of rc-service', 'OpenRC: started, etcd runs'];
+    const { control, transport, states, ran } = world(openrc, { 'rc-service etcd restart': { lines } });
+    await control.start(transport, { restart: true, timeoutMs: 60_000 });
+    expect(states).toEqual([`pi1: ${waits}`, 'pi1: OpenRC: started, etcd runs']);
+    expect(ran).toEqual(['rc-service etcd restart 150000']);
+  });
+
+  it.each([
+    [71, 'Its service script is gone.'],
+    [72, 'OpenRC starts etcd, but it ends again at once.'],
+    [73, 'OpenRC did not start it in time.'],
+  ])('that does not start has the reason of the exit status %i', async (code, why) => {
+    const { control, transport } = world(openrc, { 'rc-service etcd start': { code } });
+    await expect(control.start(transport, { restart: false, timeoutMs: 1_000 })).rejects.toMatchObject({ why });
+  });
+
+  it('is found by its configuration file or its data folder', () => {
+    const service = ['etcd', '--config-file=/etc/etcd/conf.yml\n--data-dir=/var/lib/etcd'];
+    expect([openrc.show.args, openrc.stop('9').args]).toEqual([service, service]);
+  });
+
+  it.each(['serviceName', 'unitFile', 'openrc'])('needs a layout with %s', (field) => {
+    const layout = { serviceName: 'etcd', unitFile: '/etc/init.d/etcd', openrc: {}, [field]: undefined };
+    expect(() => getOpenrc(layout as never)).toThrow(RangeError);
+  });
+});
+
+describe('a service manager with a log of its own', () => {
+  const command = (...words: string[]) => ({ script: '', args: [], label: words.join(' ') });
+  const fake: ServiceManager = {
+    name: 'fake',
+    start: command,
+    stop: (seconds) => command('stop', seconds),
+    show: command('show'),
+    logs: (count) => command('logs', count),
+    ownLog: command('own log'),
+    reasons: { 73: 'Too slow.' },
+  };
+  const answers = { show: { stdout: 'down\nmore\n' }, 'logs 20': { stdout: 'etcd' }, 'own log': { stdout: 'own' } };
+
+  it.each([
+    [73, 'Too slow.', ['etcd', 'own']],
+    [1, 'fake says: down.', ['etcd']],
+  ])('shows it only if the start timed out: exit status %i', async (code, why, evidence) => {
+    const { control, transport } = world(fake, { ...answers, 'start 180': { code } });
+    const started = control.start(transport, { restart: false, timeoutMs: 180_000 });
+    await expect(started).rejects.toMatchObject({ why, evidence });
+  });
+
+  it('has the reason of a failed stop by its exit status', async () => {
+    const { control, transport, ran } = world(fake, { 'stop 9': { code: 73 } });
+    await expect(control.stop(transport, { timeoutMs: 9_999 })).rejects.toMatchObject({ why: 'Too slow.' });
+    expect(await control.state(transport)).toBe('unknown');
+    expect(ran).toEqual(['stop 9 9999', 'show 15000']);
+  });
+});

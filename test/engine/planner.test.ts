@@ -1,0 +1,189 @@
+/** What a run finds out for its plan only if that needs it. The plans are given, and no host is connected. */
+import { mkdir, writeFile } from 'node:fs/promises';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { WizardError } from '../../src/base/errors.ts';
+import { sha256 } from '../../src/base/sha256.ts';
+import { createFacts } from '../../src/ca/types.ts';
+import { renderHostRenewal } from '../../src/ca/vault/host-renewal.ts';
+import { gather, inspectFormerHost } from '../../src/engine/gather.ts';
+import type { ConvergeOptions } from '../../src/engine/options.ts';
+import { createPlanner } from '../../src/engine/planner.ts';
+import type { RunEvent } from '../../src/plan/events.ts';
+import type { PlanInput } from '../../src/plan/input.ts';
+import { profileOf } from '../etcd/fixtures.ts';
+import { RequestHome } from '../features/request-home.ts';
+import { serveChanging } from '../health/changing-members.ts';
+import { makeAuthority } from '../health/cluster.ts';
+import { answeringHost } from '../hosts/answering-host.ts';
+import { ca } from '../plan/external-ca.ts';
+import { formatEmptyReport } from './empty-report.ts';
+
+const { state } = new RequestHome();
+const { signal } = new AbortController();
+
+interface Given extends Partial<ConvergeOptions> {
+  changes?: Record<string, unknown>;
+  signs?: 'now' | 'requests';
+  /** Its member is adopted, and has no TLS; absent: this machine cannot ask it. */
+  member?: 'serves';
+}
+
+/** @returns what the last plan was made of, and what was examined for it */
+async function prepare(plan: object, { changes, signs, member, ...more }: Given = {}) {
+  const [server] = (await serveChanging([{}])).servers;
+  if (member) await state.saveAdopted({ m1: { settings: {} } }, 1);
+  const inputs: PlanInput[] = [];
+  const examined: unknown[] = [];
+  const replace = ({ input }: { input: PlanInput }) => inputs.push(input) && { findings: [], actions: [], ...plan };
+  const options = {
+    profile: profileOf({ hosts: [{ name: 'm1', address: '127.0.0.1', clientPort: server?.port }], ...changes }),
+    ...{ state, signal, takeOver: [], now: () => 0, operation: { allowed: {}, plan: { replace } } },
+    archives: {
+      examine: async (needed: Map<string, string[]>) => examined.push(...needed) && { found: {}, findings: [] },
+    },
+    ...more,
+  };
+  const inspect = async (leaves: unknown) => examined.push(leaves) && createFacts('Root', signs);
+  await (await createPlanner(options as never, new Map(), [], { inspect } as never, 'STAMP'))();
+  return { input: inputs.at(-1), examined };
+}
+
+describe('the input of a plan', () => {
+  it('has nothing that it does not need', async () => {
+    const { input, examined } = await prepare({}, { member: 'serves' });
+    expect(examined).toEqual([]);
+    expect(Object.keys(input ?? {}).filter((key) => /archives|auth|^host|secret/i.test(key))).toEqual([]);
+    expect(input).toMatchObject({ freshToken: expect.stringMatching(/^homelab-[0-9a-f]{8}$/), stamp: 'STAMP' });
+  });
+
+  it('has checksums in the place of secrets', async () => {
+    const { input } = await prepare({}, { notifySecret: '', copySecrets: { password: 'pw' } });
+    expect(input?.notifySecret).toBe(sha256(''));
+    expect(Object.values(input?.copySecrets ?? {})).toEqual([sha256('pw')]);
+  });
+
+  it('has the archives that are to be sent', async () => {
+    const { input, examined } = await prepare({ actions: [{ kind: 'send-archive', host: 'm1', arch: 'arm64' }] });
+    expect(examined).toEqual([['arm64', ['m1']]]);
+    expect(input?.archives).toEqual({ found: {}, findings: [] });
+  });
+
+  it.each([
+    ['serves', false],
+    [undefined, undefined],
+  ] as const)('of an upgrade knows from a member that %s whether users are on: %s', async (member, usesAuth) => {
+    const { input } = await prepare({ findings: [{ id: 'upgrade', severity: 'note' }] }, { member });
+    expect(input?.usesAuth).toBe(usesAuth);
+  });
+
+  it.each([
+    ['now', []],
+    ['requests', ['answer-refused']],
+  ] as const)('has a CA that signs %s, and the findings %j for returned files', async (signs, ids) => {
+    await mkdir(state.requests.folder, { recursive: true });
+    await writeFile(`${state.requests.folder}/letter.pem`, 'Dear customer');
+    const leaf = { id: 'client/root' };
+    const { input, examined } = await prepare(
+      { actions: [{ kind: 'issue-client', leaf }] },
+      { changes: { ca }, signs },
+    );
+    expect(examined).toEqual([[leaf]]);
+    expect(input?.authority?.findings.map(({ id }) => id)).toEqual(ids);
+  });
+});
+
+it('a host that fails is not inspected again for the same plan, and stays unreachable', async () => {
+  let inspections = 0;
+  const host = answeringHost('pi1', () => Promise.reject(new WizardError('remote', `Failure ${++inspections}.`)));
+  const inputs: PlanInput[] = [];
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  // A finding that stops the plan has the hosts read again, after a pause.
+  const replace = () => {
+    setImmediate(() => vi.isFakeTimers() && vi.runOnlyPendingTimers());
+    return { findings: [{ id: 'wal-lost', severity: 'stop', hosts: [] }], actions: [] };
+  };
+  const options = {
+    ...{ profile: profileOf(), state, signal, takeOver: [], now: () => 0, emit() {} },
+    operation: { allowed: {}, plan: { replace } },
+    onPlanned: (input: PlanInput) => inputs.push(input),
+  };
+  await (await createPlanner(options as never, new Map([['pi1', host]]), [], {} as never, 'STAMP'))();
+  expect(inputs).toMatchObject([{ unreachable: [{ host: 'pi1', reason: 'Failure 1.' }] }]);
+});
+
+it.each([
+  ['no other run has released its lock', 'one', 1],
+  ['another run has released it since', 'two', 2],
+  ['its lock tells nothing', undefined, 2],
+])('under the lock a host is inspected again only if needed: %s', async (_, lastRelease, expected) => {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+  onTestFinished(() => clock.mockRestore());
+  let inspections = 0;
+  const host = answeringHost('pi1', () => {
+    inspections += 1;
+    return { stdout: formatEmptyReport('released\tone\n') };
+  });
+  const operation = { allowed: {}, plan: { replace: () => ({ findings: [], actions: [] }) } };
+  // No ports are dialled for an embedded cluster.
+  const embedded = { root: '/embedded' };
+  const options = { profile: profileOf(), state, signal, takeOver: [], now: () => 0, emit() {}, operation, embedded };
+  const planNow = await createPlanner(options as never, new Map([['pi1', host]]), [], {} as never, 'STAMP');
+  await planNow();
+  await planNow([{ host: 'pi1', lastRelease }]);
+  expect(inspections).toBe(expected);
+});
+
+describe('a host whose inspection', () => {
+  const profile = profileOf();
+  const fail = (error: WizardError) => new Map([['pi1', answeringHost('pi1', () => Promise.reject(error))]]);
+  const former = { profile, signal, operation: { formerHost: profile.hosts[0] } } as ConvergeOptions;
+
+  it('fails is unreachable, or left out if it has left', async () => {
+    const transports = fail(new WizardError('remote', 'It broke.', { why: 'Why.', next: ['Do this.'] }));
+    const events: RunEvent[] = [];
+    expect(await gather({ profile, transports, signal, emit: (event) => events.push(event) })).toEqual({
+      facts: [],
+      dials: [],
+      unreachable: [{ host: 'pi1', reason: 'It broke. Why.', next: ['Do this.'] }],
+    });
+    expect(events).toEqual([{ type: 'host', host: 'pi1', state: 'failed', detail: 'It broke.' }]);
+    expect(await inspectFormerHost(former, transports)).toBeUndefined();
+  });
+
+  it('is interrupted ends the run', async () => {
+    const error = new WizardError('interrupted', 'Interrupted.');
+    await expect(gather({ profile, transports: fail(error), signal, emit: () => expect.fail() })).rejects.toBe(error);
+    await expect(inspectFormerHost(former, fail(error))).rejects.toBe(error);
+  });
+});
+
+it.each([true, false])('hosts that renew from Vault get its CA if the profile names one: %s', async (hasCaFile) => {
+  const { caPem } = await makeAuthority();
+  const caFile = `${state.folder}/vault-ca.pem`;
+  await mkdir(state.folder, { recursive: true });
+  await writeFile(caFile, caPem);
+  const vault = {
+    ...{ address: 'https://vault.invalid', auth: 'approle', roleId: '{host}', renewOnHosts: true },
+    ...{ roles: { server: 'server', peer: 'peer', client: 'client' }, ...(hasCaFile && { caFile }) },
+  } as const;
+  const profile = profileOf({ ca: { source: 'vault', vault } });
+  const connect = (name: string, records: string) =>
+    [name, answeringHost(name, () => ({ stdout: formatEmptyReport(records) }))] as const;
+  const inputs: PlanInput[] = [];
+  const options = {
+    // No ports are dialled for an embedded cluster.
+    ...{ profile, state, signal, takeOver: [], now: () => 0, emit() {}, embedded: { root: '/embedded' } },
+    operation: { allowed: {}, plan: { replace: () => ({ findings: [], actions: [] }) } },
+    onPlanned: (input: PlanInput) => inputs.push(input),
+  };
+  const hosts = new Map([connect('pi1', 'package\tapk\n'), connect('pi2', '')]);
+  await (await createPlanner(options as never, hosts, [], {} as never, 'STAMP'))();
+  const render = (host: string, isAlpine: boolean) =>
+    renderHostRenewal({
+      ...{ profile, vault: profile.ca.vault as never, host, isAlpine },
+      init: inputs[0]?.facts[0]?.init as never,
+      caPem: hasCaFile ? `${caPem.trim()}\n` : undefined,
+    });
+  expect(inputs[0]?.hostRenewals).toEqual({ pi1: render('pi1', true), pi2: render('pi2', false) });
+});

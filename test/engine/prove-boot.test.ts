@@ -1,0 +1,77 @@
+/** What a host that would not start its member at the next boot makes of a run. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { verifyBoot } from '../../src/engine/prove-boot.ts';
+import type { Transport } from '../../src/hosts/transport.ts';
+import { ClusterState } from '../../src/state/cluster.ts';
+import { profileOf } from '../etcd/fixtures.ts';
+import { answeringHost } from '../hosts/answering-host.ts';
+
+interface Host {
+  init?: 'systemd' | 'openrc';
+  privilege?: Transport['privilege'];
+  /** What its next boot does not start. */
+  prints?: string;
+  /** Its service before it was adopted. */
+  former?: string;
+}
+
+/** @returns what was asked, and the error */
+async function verify({ init, privilege = 'sudo', prints = '', former }: Host, profile: Record<string, unknown> = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'boot-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const state = new ClusterState(folder, 'homelab');
+  if (former) await state.saveAdopted({ pi2: { service: former, settings: {} } }, 0);
+  const asked: string[] = [];
+  const host = answeringHost('pi2', (_, { args = [] }) => {
+    asked.push(...args);
+    return { stdout: prints };
+  });
+  const options = { profile: profileOf(profile), state, signal: new AbortController().signal };
+  const transports = new Map([['pi2', Object.assign(host, { init, privilege })]]);
+  const error = await verifyBoot(options, transports).then(
+    () => undefined,
+    (thrown: unknown) => thrown,
+  );
+  return { asked, error };
+}
+const TIMERS = { snapshots: {}, notify: { to: 'command:/usr/bin/tell' } };
+const [SAVE, TELL] = ['etcd-wizard-snapshot.timer', 'etcd-wizard-notify.timer'];
+
+it.each<[string, Host, object, string[]]>([
+  ['the service of its member', {}, {}, ['etcd']],
+  ['that of OpenRC, which is also what a host prints besides', { init: 'openrc', prints: 'motd\n' }, {}, ['etcd']],
+  ['the timers of systemd', {}, TIMERS, ['etcd', SAVE, TELL]],
+  ['no timers under OpenRC, where cron starts them', { init: 'openrc' }, TIMERS, ['etcd']],
+  ['an adopted member whose service has our name', { former: 'etcd' }, {}, ['etcd']],
+  ['nothing of one whose service has another name', { former: 'etcd3', prints: 'etcd\n' }, {}, []],
+])('asks for %s', async (_, host, profile, expected) => {
+  expect(await verify(host, { ...profile })).toEqual({ asked: expected, error: undefined });
+});
+
+it.each<[string, Host, object, string, string[]]>([
+  ['the member', { prints: 'etcd\n' }, {}, 'etcd', ['sudo systemctl enable etcd.service']],
+  [
+    'it under OpenRC',
+    { init: 'openrc', privilege: 'doas', prints: 'etcd\n' },
+    {},
+    'etcd',
+    ['doas rc-update add etcd default'],
+  ],
+  [
+    'it and a timer',
+    { privilege: 'root', prints: `etcd\n${TELL}\n` },
+    TIMERS,
+    `etcd, ${TELL}`,
+    ['systemctl enable etcd.service', `systemctl enable --now ${TELL}`],
+  ],
+])('fails with the commands that enable %s', async (_, host, profile, names, commands) => {
+  expect((await verify(host, { ...profile })).error).toMatchObject({
+    code: 'proof',
+    host: 'pi2',
+    message: `pi2 does not start ${names} at boot.`,
+    next: ['On that host:', ...commands],
+  });
+});

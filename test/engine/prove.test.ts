@@ -1,0 +1,92 @@
+/** The end of a run, on members in memory. */
+import { join } from 'node:path';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import type { HostFacts } from '../../src/base/facts.ts';
+import type { ConvergeOptions } from '../../src/engine/options.ts';
+import { verifyRun } from '../../src/engine/prove.ts';
+import { recordHealthy } from '../../src/engine/record-healthy.ts';
+import { Link } from '../../src/health/link.ts';
+import { ProfileStore } from '../../src/profile/store.ts';
+import { MemoryCluster } from '../commands/memory-cluster.ts';
+import { factsOf, healthyWorld } from '../plan/fixtures.ts';
+import { formatOutcome, settle } from './outcome.ts';
+
+const cluster = new MemoryCluster();
+const { state, etcd } = cluster;
+afterEach(() => void etcd.members.splice(2));
+
+async function prepare(allowed: object, now = 0): Promise<ConvergeOptions> {
+  const { profile } = await new ProfileStore(cluster.path).load(join(cluster.path, 'lab.yaml'));
+  // As the profile has them.
+  for (const [index, member] of etcd.members.entries()) member.peerUrl = `https://127.0.0.1:${2380 + index}`;
+  const { signal } = new AbortController();
+  return { profile, profileName: 'lab', state, emit() {}, signal, operation: { allowed }, now: () => now } as never;
+}
+
+async function verify(allowed = {}) {
+  const end = await settle(verifyRun(await prepare(allowed), new Map(), true));
+  return formatOutcome({ end, memberIds: (await state.read()).memberIds }).replace(/\d+ days/, 'SOME days');
+}
+
+const addStranger = () =>
+  etcd.members.push({
+    id: 9n,
+    name: 'pi3',
+    peerUrl: '',
+    clientUrl: '',
+    version: '',
+    size: 0,
+    used: 0,
+    isLearner: true,
+  });
+
+it('a verification records the members', async () => {
+  expect(await verify()).toMatchSnapshot();
+});
+
+it('a verification fails for a member that the profile does not have, unless it is known to be off', async () => {
+  addStranger();
+  expect(await verify()).toMatchSnapshot();
+  expect(await verify({ off: ['pi3'] })).toMatchSnapshot();
+});
+
+it('a verification needs a client certificate', async () => {
+  cluster.clear('.local');
+  expect(await verify()).toMatchSnapshot();
+});
+
+it('the record of a healthy cluster keeps only those hosts of before that are off', async () => {
+  const world = healthyWorld();
+  const record = async (names: string[], at: number, allowed = {}) => {
+    await recordHealthy(
+      await prepare(allowed, at),
+      names.map((name): HostFacts => factsOf(world, name)),
+    );
+    const { healthyAt, hosts = {} } = (await state.lastHealthy.read()) ?? {};
+    return [healthyAt, ...Object.entries(hosts).map(([name, { at }]) => `${name}@${at}`)].join(' ');
+  };
+  expect(await record(['pi1', 'pi2', 'pi3'], 1)).toBe('1 pi1@1 pi2@1 pi3@1');
+  expect(await record([], 2)).toBe('1 pi1@1 pi2@1 pi3@1');
+  expect(await record(['pi1'], 3, { off: ['pi2'] })).toBe('3 pi2@1 pi1@3');
+  expect(await record(['pi1'], 4)).toBe('4 pi1@4');
+});
+
+it.each<[string, failure: string, times: number, expected: RegExp]>([
+  ['waits for an election', 'silent', 1, /lab is healthy/],
+  ['waits for a member that starts', 'refused', 1, /lab is healthy/],
+  ['does not wait for a member that is out of reach', 'timeout', 1, /code: proof/],
+  ['fails for an election without end', 'silent', 99, /code: quorum/],
+  ['reports a port that stays closed', 'refused', 99, /code: proof/],
+])('a verification %s', async (_, failure, times, expected) => {
+  onTestFinished(() => void vi.restoreAllMocks());
+  const { sample } = Link.prototype;
+  let failed = 0;
+  // Each failure takes longer than an election may.
+  vi.spyOn(performance, 'now').mockImplementation(() => failed * 11_000);
+  vi.spyOn(Link.prototype, 'sample').mockImplementation(async function (this: Link) {
+    if (this.endpoint.name !== 'pi2' || failed === times) return sample.call(this);
+    failed += 1;
+    return { endpoint: this.endpoint, at: Date.now(), chain: [], failedAt: 'tcp', failure, error: 'it fails' } as never;
+  });
+  expect(await verify()).toMatch(expected);
+});

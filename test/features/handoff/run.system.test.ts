@@ -1,0 +1,172 @@
+/** `handoff` as it is typed: what goes to standard output, what is said beside it, and that the files are really dialled with. */
+import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parse, parseAllDocuments } from 'yaml';
+import { Home } from '../../commands/command.ts';
+import { runningCluster } from '../../commands/running.ts';
+import type { TestCluster } from '../../health/cluster.ts';
+import { findEtcd } from '../../setup/etcd.ts';
+import { run } from '../../setup/process.ts';
+
+const home = new Home();
+const at = (name: string) => join(home.path, name);
+const binaries = await findEtcd('3.5');
+
+describe.skipIf(binaries === undefined)('handoff of a running cluster', () => {
+  let cluster: TestCluster;
+
+  beforeAll(async () => {
+    cluster = await runningCluster(home, binaries?.etcd ?? '', ['root', 'k3s']);
+  }, 90_000);
+  afterAll(async () => await cluster?.remove());
+
+  const handoff = (...args: string[]) => home.run(['handoff', ...args]);
+
+  it('prints shell lines with which etcdctl reaches all members, before any export', async () => {
+    const { code, stdout, stderr } = await handoff('etcdctl', './lab.yaml');
+    expect(code, stderr).toBe(0);
+    expect(stderr).toContain('Checked from here: 3 of 3 endpoints answer with these files (client root).');
+    const line = `eval "$1"; etcdctl endpoint health`;
+    const health = await run('sh', ['-c', line, 'sh', stdout], {
+      env: { PATH: `${dirname(binaries?.etcdctl ?? '')}:${process.env.PATH}` },
+    });
+    expect(health.stdout.match(/\| +true \|/g), `${health.stdout}${health.stderr}`).toHaveLength(3);
+  });
+
+  it('prints and verifies the files of an exported bundle for etcdctl', async () => {
+    expect((await home.run(['certs', 'export', './lab.yaml', '--client', 'root', '--out', 'a b'])).code).toBe(0);
+    const good = await handoff('etcdctl', './lab.yaml', '--bundle', 'a b', '--format', 'flags');
+    expect(good.stdout).toContain(`'${at('a b/root-key.pem')}'`);
+    expect(good.stderr).toContain('Checked from here: 3 of 3');
+    const shell = `etcdctl() { ETCDCTL_API=3 command etcdctl "$@"; }; ${good.stdout.trim()} endpoint health 2>&1`;
+    const env = { PATH: `${dirname(binaries?.etcdctl ?? '')}:${process.env.PATH}` };
+    const health = await run('sh', ['-c', shell], { env });
+    expect(health.stdout.match(/is healthy|\| +true \|/g), health.stdout).toHaveLength(3);
+    // The key of another client beside it: found out before anything is dialled.
+    await mkdir(at('mixed'));
+    await copyFile(at('a b/ca.pem'), at('mixed/ca.pem'));
+    await copyFile(at('a b/root.pem'), at('mixed/root.pem'));
+    expect((await home.run(['certs', 'export', './lab.yaml', '--client', 'k3s', '--out', 'other'])).code).toBe(0);
+    await copyFile(at('other/k3s-key.pem'), at('mixed/root-key.pem'));
+    const mixed = await handoff('etcdctl', './lab.yaml', '--bundle', 'mixed');
+    expect(mixed.code).toBe(65);
+    expect(mixed.stderr).toContain('does not belong to the certificate');
+    const empty = await handoff('etcdctl', './lab.yaml', '--bundle', 'nowhere');
+    expect(empty).toMatchObject({ code: 0 });
+    expect(empty.stderr).toContain('Not checked');
+    expect(empty.stderr).toContain('etcd-wizard certs export ./lab.yaml --client root --out nowhere');
+  });
+
+  it('prints only kubeadm’s configuration to standard output, and warns about an old etcd version', async () => {
+    const { stdout, stderr } = await handoff('kubeadm', './lab.yaml');
+    expect(parse(stdout).etcd.external.endpoints).toEqual(cluster.members.map(({ clientUrl }) => clientUrl));
+    expect(stderr).toMatch(/below its minimum: 3\.5\.11 .* 3\.5\.\d+ runs here/);
+    expect(stderr).toContain('etcd-wizard certs export ./lab.yaml --client root --out ./lab-kubeadm');
+    expect(parse((await handoff('kubeadm', './lab.yaml', '--format', 'v1beta3')).stdout).apiVersion).toBe(
+      'kubeadm.k8s.io/v1beta3',
+    );
+  });
+
+  it('uses the client named k3s for k3s, and prints one document with --json', async () => {
+    const { stdout, stderr } = await home.run(['handoff', 'k3s', './lab.yaml', '--json']);
+    const document = JSON.parse(stdout);
+    expect(document).toMatchObject({
+      kind: 'k3s',
+      format: 'config',
+      client: 'k3s',
+      checked: { total: 3, answered: 3, problems: [] },
+    });
+    expect(parse(document.content)['datastore-endpoint'].split(',')).toHaveLength(3);
+    expect(stderr).toBe('');
+  });
+
+  it('prints copy commands that create the files with the right modes', async () => {
+    expect((await home.run(['certs', 'export', './lab.yaml', '--client', 'k3s', '--out', './lab-k3s'])).code).toBe(0);
+    const { stderr } = await handoff('k3s', './lab.yaml');
+    const commands = stderr.split('\n').filter((line) => line.startsWith('  ssh '));
+    expect(commands).toHaveLength(4);
+    // In the place of ssh and sudo: the remote command runs here, below a folder, as the user of the tests.
+    const stub = `ssh() { sh -c "$(printf '%s' "$2" | sed 's/sudo //g; s/-o [a-z]* -g [a-z]*//g; s|/etc/|etc/|g')"; }`;
+    const { code, stderr: said } = await run('bash', ['-ec', `${stub}\n${commands.join('\n')}`], { cwd: home.path });
+    expect(code, said).toBe(0);
+    const files = await run('sh', ['-c', 'LC_ALL=C; export LC_ALL; cd etc/rancher/k3s/etcd && stat -c "%a %n" *'], {
+      cwd: home.path,
+    });
+    expect(files.stdout).toBe('644 ca.pem\n600 client-key.pem\n644 client.pem\n');
+    expect(await readFile(at('etc/rancher/k3s/etcd/client-key.pem'), 'utf8')).toBe(
+      await readFile(at('lab-k3s/k3s-key.pem'), 'utf8'),
+    );
+  });
+
+  it('prints the configuration while a member is down, and names that member', async () => {
+    await cluster.stop('m3');
+    const { code, stdout, stderr } = await handoff('prometheus', './lab.yaml');
+    expect(code).toBe(0);
+    expect(parse(stdout).scrape_configs[0].static_configs).toHaveLength(3);
+    expect(stderr).toContain('Checked from here: 2 of 3 endpoints answer with these files');
+    expect(stderr).toMatch(/ {2}m3: .*refused/);
+    expect((await handoff('prometheus', './lab.yaml', '--no-check')).stderr).not.toContain('hecked');
+  });
+});
+
+describe('handoff before the cluster exists', () => {
+  beforeAll(async () => {
+    const host = '{ name: pi1, address: 10.0.11.1, dnsNames: [etcd.az1.home] }';
+    const sans = 'certificates: { extraSans: [etcd.home, "*.k8s.home", 10.0.11.100] }';
+    await writeFile(at('named.yaml'), `schemaVersion: 1\nname: named\nhosts: [${host}]\n${sans}\n`);
+    const pods = 'topology: stacked\netcd: { version: "3.5.24", token: token-1 }';
+    await writeFile(at('pods.yaml'), `schemaVersion: 1\nname: pods\nhosts: [${host}]\n${pods}\n`);
+    await writeFile(at('plain.yaml'), 'schemaVersion: 1\nname: plain\nhosts: [{ name: pi1, address: 10.0.11.1 }]\n');
+  });
+
+  it('prints DNS records from the profile alone', async () => {
+    const { code, stdout, stderr } = await home.run(['handoff', 'dns', './named.yaml', '--format', 'routeros']);
+    expect(code).toBe(0);
+    expect(stderr).toContain('is valid for etcd.home, too');
+    expect(stdout).toBe('/ip/dns/static/add name=etcd.az1.home address=10.0.11.1 comment="etcd-wizard named"\n');
+  });
+
+  it('reports that a profile without DNS names needs no records, and connects to no host', async () => {
+    for (const more of [[], ['--install-hosts', '--yes']]) {
+      const { code, stdout, stderr } = await home.run(['handoff', 'dns', './plain.yaml', ...more]);
+      expect({ code, stdout }).toEqual({ code: 0, stdout: '' });
+      expect(stderr).toContain('no host of plain has DNS names');
+    }
+  });
+
+  it('prints kubeadm’s configuration for a static-pod member', async () => {
+    const { code, stdout, stderr } = await home.run(['handoff', 'kubeadm', './pods.yaml', '--member', 'pi1']);
+    expect(code, stderr).toBe(0);
+    expect(stderr).toContain('before that: --format v1beta3');
+    expect(stderr).toContain('newer ones write flags with which etcd 3.5.24 does not start');
+    const [, configuration] = parseAllDocuments(stdout).map((each) => each.toJS());
+    expect(configuration.etcd.local.extraArgs).toContainEqual({ name: 'initial-cluster-token', value: 'token-1' });
+  });
+
+  it('prints the k3s configuration, and reports that it was not checked', async () => {
+    const { code, stdout, stderr } = await home.run(['handoff', 'k3s', './named.yaml', '--format', 'env']);
+    expect(code).toBe(0);
+    expect(stdout).toContain(`K3S_DATASTORE_ENDPOINT='https://etcd.az1.home:2379'`);
+    expect(stderr).toContain('Not checked');
+    expect(stderr).toContain('etcd-wizard replay ./named.yaml');
+  });
+
+  it.each([
+    [['k3s', './named.yaml', '--install', '--yes'], 65, 'names no hosts of k3s'],
+    [['etcdctl', './named.yaml', '--user', 'pi'], 64, '--install'],
+    [['etcdctl', './named.yaml', '--install', '--user', '-rf'], 64, 'login name'],
+    [['etcdctl', './named.yaml', '--install', '--user', 'root'], 64, 'without a bundle'],
+    [['etcdctl', './named.yaml', '--client', 'nobody'], 65, 'has no client "nobody"'],
+    [['kubeadm', './named.yaml', '--member', 'pi1'], 1, 'no static pods'],
+    [['kubeadm', './pods.yaml', '--member', 'pi9'], 64, 'Its members are: pi1'],
+    [['kubeadm', './pods.yaml', '--member', 'pi1', '--install'], 64, 'Give one of them'],
+    [['dns', './named.yaml', '--remove'], 64, '--install-hosts'],
+    [['dns', './named.yaml', '--format', 'djbdns'], 64, '--format is "djbdns": expected one of hosts'],
+    [['caddy', './named.yaml'], 64, 'caddy'],
+  ])('refuses %j with exit code %d', async (args, code, words) => {
+    const result = await home.run(['handoff', ...args]);
+    expect(result.code).toBe(code);
+    expect(result.stderr).toContain(words);
+  });
+});

@@ -1,0 +1,59 @@
+/** What is left in the terminal after a cluster came up for the first time. */
+import { describe, expect, it } from 'vitest';
+import { listNextSteps } from '../../../src/features/replay/next-steps.ts';
+import type { ProfileFile } from '../../../src/profile/schema.ts';
+import { profileWith } from '../../handoff/profile.ts';
+import { run } from '../../setup/process.ts';
+
+const nextSteps = (more: Partial<ProfileFile> = {}, name = 'homelab') => listNextSteps(profileWith(more), name);
+const COPY = '  etcd-wizard profile export homelab --with-state  # a copy of the CA’s key';
+
+describe('the next steps after the first run', () => {
+  it('are a shell and the two things that are worth doing', () => {
+    expect(nextSteps({ consumers: ['etcdctl'] })).toEqual([
+      '',
+      '  etcd-wizard shell homelab  # where etcdctl works',
+      '  etcd-wizard snapshot schedule homelab  # daily backups',
+      COPY,
+    ]);
+  });
+
+  it.each<[string, ProfileFile['consumers'], string[]]>([
+    ['kubeadm', ['etcdctl', 'kubeadm'], ['kubeadm']],
+    ['K3s and Prometheus, one with hosts', ['etcdctl', { kind: 'k3s' }, 'prometheus'], ['k3s', 'prometheus']],
+  ])('include a hand-off for each program that was named: %s', (_what, consumers, kinds) => {
+    const handoffs = nextSteps({ consumers }).filter((line) => line.includes('handoff'));
+    expect(handoffs).toHaveLength(kinds.length);
+    for (const [index, kind] of kinds.entries())
+      expect(handoffs[index]).toContain(`  etcd-wizard handoff ${kind} homelab `);
+  });
+
+  it('do not propose daily snapshots that are there already', () => {
+    const steps = nextSteps({ snapshots: { every: '1d' } }).join('\n');
+    expect(steps).toContain('snapshot list');
+    expect(steps).not.toContain('snapshot schedule');
+  });
+
+  it('can be read by a shell as whole lines, also for a profile path with blanks', async () => {
+    const steps = nextSteps({}, './my lab.yaml');
+    const { code, stderr } = await run('sh', ['-n', '-c', steps.join('\n')]);
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    expect(steps.join('\n')).toContain("etcd-wizard shell './my lab.yaml' ");
+  });
+
+  it.each<[string, ProfileFile['ca'], string]>([
+    ['a generated CA', { source: 'self-signed' }, COPY],
+    [
+      'an intermediate below an existing CA',
+      { source: 'existing', existing: { certFile: '/ca.pem', keyFile: '/ca.key', intermediate: true } },
+      COPY,
+    ],
+    [
+      'an existing CA',
+      { source: 'existing', dedicated: true, existing: { certFile: '/ca.pem', keyFile: '/ca.key' } },
+      '  etcd-wizard health homelab  # every member, live',
+    ],
+  ])('advise a copy of the CA’s key only if it lies on this computer alone: %s', (_what, ca, last) => {
+    expect(nextSteps({ ca }).at(-1)).toBe(last);
+  });
+});

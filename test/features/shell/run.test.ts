@@ -1,0 +1,54 @@
+/** `shell`: the environment of the shell that it starts. */
+import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeEach, expect, it } from 'vitest';
+import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { pretendPlatform } from '../../setup/platform.ts';
+
+const cluster = new MemoryCluster(['root', 'backup']);
+const at = (name: string) => join(cluster.path, name);
+const writeProgram = async (name: string, text: string) => {
+  await writeFile(at(name), `#!/bin/sh\n${text}\n`);
+  await chmod(at(name), 0o755);
+};
+/** @returns what the command said, and the shell's variables for etcdctl */
+async function open(options = '', isTyped = false): Promise<string> {
+  await writeFile(at('seen'), '');
+  const env = { SHELL: at('shell'), PATH: `${at('bin')}:${process.env.PATH}`, ETCDCTL_ENDPOINTS: 'elsewhere' };
+  const said = await cluster.show(`shell ./lab.yaml ${options}`.trim(), { env, isTyped });
+  return `${said}--- in the shell\n${cluster.nameWords(await readFile(at('seen'), 'utf8'))}`;
+}
+
+beforeEach(async () => {
+  await cluster.configure('certificates: { clients: [{ commonName: root }, { commonName: backup }] }');
+  await mkdir(at('bin'));
+  await writeProgram('shell', `env | grep ^ETCDCTL_ | sort >${at('seen')}; exit 3`);
+});
+
+it('has what etcdctl needs, and the version of the API only for one that would speak the old one', async () => {
+  await writeProgram('bin/etcdctl', 'echo "etcdctl version: 3.5.16"; echo "API version: 3.5"');
+  const shown = [await open(), await open('--client backup', true)];
+  await writeProgram('bin/etcdctl', 'echo "etcdctl version: 3.3.25"; echo "API version: 2"');
+  shown.push(await open());
+  shown.push(await open('--client nobody'));
+  await expect(shown.join('\n')).toMatchFileSnapshot('run.txt');
+});
+
+it('takes an etcdctl that was downloaded before, and says what is missing otherwise', async () => {
+  const show = (env = {}) => cluster.show('shell ./lab.yaml', { env: { SHELL: at('shell'), PATH: at('bin'), ...env } });
+  await writeProgram('shell', `echo "$PATH" >${at('seen')}`);
+  // Nothing can be downloaded into a file.
+  await writeFile(at('.cache'), '');
+  const shown: string[] = [];
+  for (const platform of ['darwin', 'linux'] as const) {
+    pretendPlatform(platform);
+    shown.push(await show());
+  }
+  cluster.clear('.cache');
+  await mkdir(at('.cache/etcd-wizard/etcdctl/3.5.16'), { recursive: true });
+  await writeProgram('.cache/etcd-wizard/etcdctl/3.5.16/etcdctl', '');
+  shown.push(await show(), cluster.nameWords(await readFile(at('seen'), 'utf8')), await show({ SHELL: at('none') }));
+  cluster.clear('.local');
+  shown.push(await show());
+  await expect(shown.join('\n').replaceAll(`.${process.pid}.`, '.PID.')).toMatchFileSnapshot('run-missing.txt');
+});

@@ -1,0 +1,181 @@
+import { describe, expect, it } from 'vitest';
+import { getRestoredMark } from '../../../../src/etcd/layout.ts';
+import { createRestore, type RestoreRequest } from '../../../../src/features/snapshots/restore/operation.ts';
+import { planCluster } from '../../../../src/plan/plan.ts';
+import type { Plan } from '../../../../src/plan/types.ts';
+import {
+  factsOf,
+  filesOf,
+  healthyWorld,
+  newWorld,
+  rootFile,
+  stopMember,
+  stopsOf,
+  type World,
+} from '../../../plan/fixtures.ts';
+import { planOperation } from '../../plans.ts';
+import { RESTORE } from './request.ts';
+
+const steps = ({ actions }: Plan, host = 'pi1') =>
+  actions.filter((action) => action.host === host).map(({ round = 1, kind }) => `${round} ${kind}`);
+const plan = (world: World, restore: Partial<RestoreRequest> = {}) =>
+  planOperation(world, createRestore({ ...RESTORE, ...restore }));
+
+function stoppedWorld(): World {
+  const world = healthyWorld();
+  for (const { name } of world.input.profile.hosts) stopMember(world, name);
+  return world;
+}
+
+describe('a restore', () => {
+  it('makes the new data first, then stops the members and exchanges the data', () => {
+    const planned = plan(healthyWorld(), { isNamed: true });
+    expect(stopsOf(planned)).toBe('');
+    expect(planned.state).toBe('stopped');
+    expect(steps(planned)).toEqual([
+      '0 snapshot-restore',
+      '1 stop-foreign',
+      '1 move-aside',
+      '1 snapshot-place',
+      '1 files',
+      '1 start',
+    ]);
+    const [conf] = filesOf(planned, 'pi1')?.files ?? [];
+    expect(conf?.content.kind === 'text' && conf.content.text).toContain('CLUSTER_TOKEN="homelab-restored"');
+    expect(conf?.content.kind === 'text' && conf.content.text).toContain('ETCD_INITIAL_CLUSTER_STATE="new"');
+    expect(planned.resolved.token).toBe('homelab-restored');
+  });
+
+  it('gives each member its own name and address', () => {
+    const flags = plan(stoppedWorld()).actions.flatMap((action) =>
+      action.kind === 'snapshot-restore' ? [action.flags.join(' ')] : [],
+    );
+    expect(flags).toHaveLength(3);
+    expect(new Set(flags).size).toBe(3);
+    expect(flags[1]).toMatch(
+      /^--name pi2 --initial-cluster pi1=.*,pi2=.* --initial-cluster-token homelab-restored --initial/,
+    );
+  });
+
+  it('stops over a cluster that works until it is named', () => {
+    expect(stopsOf(plan(healthyWorld()))).toBe('cluster-serves pi1,pi2,pi3');
+    expect(stopsOf(plan(stoppedWorld()))).toBe('');
+  });
+
+  it('moves the present data aside in their own folder', () => {
+    const moves = plan(stoppedWorld()).actions.flatMap((action) => (action.kind === 'move-aside' ? [action.to] : []));
+    expect(moves[0]).toBe('/var/lib/etcd/homelab.before-20261121T120000Z');
+  });
+
+  it('needs no stop on hosts without etcd', () => {
+    expect(steps(plan(newWorld()))).toEqual(['0 snapshot-restore', '1 snapshot-place', '1 files', '1 start']);
+  });
+
+  it('does not send the snapshot again to a host that has the new data', () => {
+    const world = stoppedWorld();
+    const mark = getRestoredMark({ dataDir: '/var/lib/etcd/homelab' });
+    factsOf(world, 'pi1').files[mark] = rootFile(mark, `${RESTORE.token}\n`);
+    expect(steps(plan(world))[0]).toBe('1 move-aside');
+    expect(steps(plan(world), 'pi2')[0]).toBe('0 snapshot-restore');
+  });
+
+  it('only starts members that have the data of the snapshot already', () => {
+    const world = stoppedWorld();
+    for (const { files } of world.input.facts)
+      for (const file of Object.values(files))
+        if (file.content?.includes('CLUSTER_TOKEN='))
+          file.content = file.content.replace(/(CLUSTER_TOKEN=")[^"]*/, '$1homelab-restored');
+    const planned = plan(world);
+    expect(stopsOf(planned)).toBe('');
+    expect(steps(planned)).toEqual(['1 start']);
+  });
+
+  it('goes on where its data is in place, but no configuration yet, as on a new host', () => {
+    const world = stoppedWorld();
+    for (const facts of world.input.facts) facts.files = {};
+    expect(stopsOf(plan(world))).toBe('left-over-data pi1; left-over-data pi2; left-over-data pi3');
+    const { token, command } = RESTORE;
+    world.input.state.restore = { checksum: '', token, begunAt: 0, command, exchanges: true };
+    const planned = plan(world);
+    expect(stopsOf(planned)).toBe('');
+    expect(steps(planned)).toEqual(['0 snapshot-restore', '1 move-aside', '1 snapshot-place', '1 files', '1 start']);
+  });
+
+  it('does not record its own members as another etcd that ran there', () => {
+    const stops = plan(healthyWorld(), { isNamed: true }).actions.filter(({ kind }) => kind === 'stop-foreign');
+    expect(stops.map(({ id }) => id)).toEqual(['stop-member:pi1', 'stop-member:pi2', 'stop-member:pi3']);
+  });
+
+  it('raises the revision for Kubernetes where etcd can do it', () => {
+    const planned = plan(stoppedWorld(), { kubernetes: true });
+    expect(planned.findings.map(({ id }) => id)).toContain('revision-bump');
+    expect(planned.actions.find(({ kind }) => kind === 'snapshot-restore')).toMatchObject({
+      flags: expect.arrayContaining(['--bump-revision', '1000000000', '--mark-compacted']),
+    });
+    const old = stoppedWorld();
+    for (const facts of old.input.facts) facts.etcd = { path: '/usr/bin/etcd', version: '3.4.23' };
+    expect(plan(old, { kubernetes: true }).findings.map(({ id }) => id)).toContain('revision-repeats');
+  });
+
+  it('keeps a replay from starting the cluster before it is complete', () => {
+    const world = stoppedWorld();
+    const { token, command } = RESTORE;
+    world.input.state.restore = { checksum: '', token, begunAt: 0, command };
+    // It can be given up while all members have their old data.
+    expect(stopsOf(planCluster(world.input))).toBe('');
+    world.input.state.restore.exchanges = true;
+    const planned = planCluster(world.input);
+    expect(stopsOf(planned)).toBe('restore-unfinished');
+    expect(planned.findings[0]?.remedy).toContain(command);
+  });
+});
+
+describe('the steps of a restore', () => {
+  const find = (planned: Plan, kind: string) => planned.actions.find((action) => action.kind === kind);
+
+  it.each([
+    [false, '3.5.36'],
+    [true, '3.4.23'],
+  ])('keep the revision with Kubernetes %s and etcd %s', (kubernetes, version) => {
+    const world = stoppedWorld();
+    for (const facts of world.input.facts) facts.etcd = { path: '/usr/bin/etcd', version };
+    expect(find(plan(world, { kubernetes }), 'snapshot-restore')).toMatchObject({
+      token: 'homelab-restored',
+      flags: [
+        ...['--name', 'pi1', '--initial-cluster'],
+        'pi1=https://10.0.11.1:2380,pi2=https://10.0.21.1:2380,pi3=https://10.0.31.1:2380',
+        ...['--initial-cluster-token', 'homelab-restored', '--initial-advertise-peer-urls', 'https://10.0.11.1:2380'],
+      ],
+    });
+  });
+
+  it('put the log where the profile has it', () => {
+    const planned = plan(newWorld({ etcd: { walDir: '/mnt/fast/wal' } }));
+    expect(find(planned, 'snapshot-place')).toMatchObject({
+      dataDir: '/var/lib/etcd/homelab',
+      walDir: '/mnt/fast/wal',
+    });
+  });
+});
+
+describe('the finding of a restore', () => {
+  const find = (world: World, restore: Partial<RestoreRequest> = {}) =>
+    plan(world, restore).findings.find(({ id }) => id === 'snapshot-restore');
+
+  it('has the time of the snapshot', () => {
+    const { what } = find(stoppedWorld(), { at: Date.UTC(2026, 5, 15, 12) }) ?? {};
+    expect(what).toMatch(/^All members get the data of revision 1234, 2026-06-1\d \d\d:\d\d/);
+  });
+
+  it.each([
+    [['pi1'], ['pi2', 'pi3']],
+    [['pi1', 'pi2'], ['pi3']],
+    [['pi1', 'pi2', 'pi3'], undefined],
+  ])('leaves out %j, which have the new data', (done, hosts) => {
+    const world = stoppedWorld();
+    for (const name of done)
+      for (const file of Object.values(factsOf(world, name).files))
+        file.content = file.content?.replace(/(CLUSTER_TOKEN=")[^"]*/, '$1homelab-restored');
+    expect(find(world)?.hosts).toEqual(hosts);
+  });
+});

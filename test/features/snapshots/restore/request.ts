@@ -1,0 +1,15 @@
+import type { RestoreRequest } from '../../../../src/features/snapshots/restore/operation.ts';
+
+export const RESTORE: RestoreRequest = {
+  path: '/homelab.db',
+  bytes: 1,
+  checksum: '',
+  memberIds: [],
+  begunAt: 0,
+  file: 'homelab.db',
+  revision: 1234,
+  token: 'homelab-restored',
+  kubernetes: false,
+  isNamed: false,
+  command: 'etcd-wizard snapshot restore homelab homelab.db',
+};

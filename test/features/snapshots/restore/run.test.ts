@@ -1,0 +1,93 @@
+/** What a restore makes of a snapshot file and of the profile, before any host is asked. */
+import { createHash } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it } from 'vitest';
+import { buildRequest, type RestoreOptions } from '../../../../src/features/snapshots/restore/run.ts';
+import type { CommandIo } from '../../../../src/frontends/io.ts';
+import { formatPlan } from '../../../../src/plan/render.ts';
+import { openProfile } from '../../../../src/profile/store.ts';
+import { ClusterState } from '../../../../src/state/cluster.ts';
+import { controllerPaths } from '../../../../src/state/paths.ts';
+import { Home } from '../../../commands/command.ts';
+import { MemoryEtcd } from '../../../commands/memory-etcd.ts';
+import { healthyWorld, newWorld } from '../../../plan/fixtures.ts';
+import { planOperation } from '../../plans.ts';
+
+const home = new Home();
+const environment = { HOME: home.path };
+const { signal } = new AbortController();
+const io = { environment, paths: controllerPaths(environment), signal } as Partial<CommandIo> as CommandIo;
+const NAME = 'homelab-20261220T143000Z-r9-0123456789ab.db';
+
+async function request(more: string, options: RestoreOptions = {}) {
+  const profile = join(home.path, 'homelab.yaml');
+  await writeFile(profile, `schemaVersion: 1\nname: homelab\nhosts: [{ name: pi1, address: 10.0.11.1 }]\n${more}\n`);
+  const file = join(home.path, NAME);
+  await writeFile(file, new MemoryEtcd(() => {}).formatSnapshot());
+  return buildRequest(io, await openProfile(io, profile), 'homelab', { file, asks: false, ...options });
+}
+
+it.each([
+  ['consumers: [etcdctl]', false],
+  ['consumers: [etcdctl, patroni, prometheus]', false],
+  ['consumers: [etcdctl, k3s]', true],
+  ['consumers: [{ kind: kubeadm, hosts: [{ address: 10.0.0.9 }] }]', true],
+  ['runtime: static-pod', true],
+  ['topology: stacked', true],
+])('lets revisions go on if a Kubernetes may remember them: %s', async (more, expected) => {
+  const { operation } = await request(more);
+  const plan = formatPlan(planOperation(healthyWorld(), operation)).join('\n');
+  expect(plan.includes('Kubernetes remembers revisions')).toBe(expected);
+});
+
+it.each<[string, string, RestoreOptions, string]>([
+  ['another cluster’s name', '', { over: 'attic' }, '--over names attic, but the cluster is called homelab.'],
+  [
+    'a token of the user’s own file',
+    'etcd: { token: mine }',
+    {},
+    '/homelab.yaml sets the cluster’s token, which a restore replaces.',
+  ],
+])('refuses %s', async (_, more, options, message) => {
+  await expect(request(more, options)).rejects.toThrow(message);
+});
+
+describe('the token of the restored cluster', () => {
+  const state = new ClusterState(io.paths.state, 'homelab');
+  const checksum = createHash('sha256')
+    .update(new MemoryEtcd(() => {}).formatSnapshot())
+    .digest('hex');
+  const BEGUN = { checksum, token: 'homelab-begun', begunAt: 7, command: 'go on', exchanges: true as const };
+  afterEach(() => state.saveRestore(undefined));
+
+  /** @returns what the restore records when it begins */
+  async function begin() {
+    const { operation, profileName } = await request('');
+    expect(profileName).toBe('homelab');
+    expect(planOperation(newWorld(), operation).actions[0]?.commands[0]).toContain(`restore ${NAME} `);
+    await operation?.begin?.({ state, emit() {} } as never, new Map());
+    return (await state.read()).restore;
+  }
+
+  it('is new for a first run', async () => {
+    const token = expect.stringMatching(/^homelab-[0-9a-f]{8}$/);
+    expect(await begin()).toEqual({ checksum, token, begunAt: expect.any(Number), command: expect.any(String) });
+  });
+
+  it('is that of an interrupted run with the same snapshot', async () => {
+    await state.saveRestore(BEGUN);
+    expect(await begin()).toMatchObject({ token: 'homelab-begun', begunAt: 7, exchanges: true });
+  });
+
+  it('is new for another snapshot, whose members may have lost their data all the same', async () => {
+    await state.saveRestore({ ...BEGUN, checksum: 'other' });
+    expect(await begin()).toMatchObject({ checksum, token: expect.not.stringContaining('begun'), exchanges: true });
+  });
+});
+
+it('refuses a snapshot without a known member once the cluster has data, unless told otherwise', async () => {
+  await new ClusterState(io.paths.state, 'homelab').markBootstrapped(1, { keepsAdopted: false, isWhole: true });
+  await expect(request('')).rejects.toThrow(`${NAME} is no snapshot of homelab.`);
+  await request('', { otherCluster: true });
+});

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { describeSaved } from '../../../src/features/snapshots/save.ts';
+
+it('warns of a snapshot without a quorum, whose restored data could not be compared', () => {
+  const saved = { file: 'a.db', bytes: 1, checksum: '', revision: 7, at: new Date(0), memberIds: [], member: 'pi1' };
+  const lines = describeSaved(
+    { ...saved, hasQuorum: false, check: { place: 'pi2', result: 'unknown' } },
+    { profile: '', state: '' },
+  );
+  expect(lines.slice(1, 4)).toEqual([
+    '  a.db',
+    'pi1 had no majority behind it: other members may have later changes that are not in this file.',
+    'pi2 has restored it into a throw-away member. Whether that has the same data as the cluster could not be checked.',
+  ]);
+});

@@ -1,0 +1,47 @@
+/** What `snapshot schedule` adds to a run. */
+import { userInfo } from 'node:os';
+import { expect, it } from 'vitest';
+import { buildScheduleRequest, type ScheduleOptions } from '../../../src/features/snapshots/schedule.ts';
+import { RequestHome, runAround } from '../request-home.ts';
+
+const home = new RequestHome();
+const NEXT = ['To see what the hosts have saved:', '  etcd-wizard snapshot list lab'];
+
+it.each<[ScheduleOptions, 'healthy' | 'declined', string[]]>([
+  [{ every: '12h' }, 'healthy', NEXT],
+  [{ copyTo: 'none' }, 'healthy', NEXT],
+  [{ every: '12h' }, 'declined', []],
+  [{ off: true }, 'healthy', []],
+])(
+  '%j asks for no access to the copies, and names the list if snapshots are saved: %s',
+  async (options, outcome, next) => {
+    await home.load('snapshots: { every: 1d, keep: 3, copies: { to: /mnt/disk } }');
+    const request = await buildScheduleRequest(home.io(), 'lab', options);
+    const { end, requests } = await runAround(request, [outcome]);
+    expect(end).toEqual({ outcome, summary: ['(its summary)', ...next] });
+    expect(requests).toEqual([request]);
+    expect(request).not.toHaveProperty('copySecrets');
+  },
+);
+
+it('plans copies without their password', async () => {
+  await home.load();
+  expect(await buildScheduleRequest(home.io(), 'lab', { copyTo: '/mnt/disk', dryRun: true })).toMatchObject({
+    copySecrets: { password: '' },
+    edit: { when: 'planned' },
+    profile: { profile: { snapshots: { every: '1d', keep: 7, copies: { to: '/mnt/disk' } } } },
+  });
+});
+
+it('refuses root and the hosts’ login as a new account for the copies', async () => {
+  const schedule = (user: string) => buildScheduleRequest(home.io(), 'lab', { copyTo: `${user}@nas.example:/srv` });
+  const { profile } = await home.load();
+  for (const user of ['root', profile.hosts[0]?.ssh.user ?? userInfo().username])
+    await expect(schedule(user)).rejects.toMatchObject({
+      code: 'usage',
+      message: `The copies need an account of their own on nas.example, not ${user}.`,
+    });
+  await schedule('backup');
+  await home.load('snapshots: { copies: { to: "ssh://root@nas.example/srv" } }');
+  await schedule('root');
+});

@@ -1,0 +1,140 @@
+import { describe, expect, it } from 'vitest';
+import { planUninstall } from '../../../src/features/uninstall/plan.ts';
+import { planCluster } from '../../../src/plan/plan.ts';
+import type { Plan } from '../../../src/plan/types.ts';
+import { factsOf, healthyWorld, newWorld, rootFile, stopsOf, type World } from '../../plan/fixtures.ts';
+
+const plan = ({ input }: World, options: Partial<Parameters<typeof planUninstall>[1]> = {}) =>
+  planCluster(input, {
+    replace: (cluster) => planUninstall(cluster, { installedOn: [], removesPackages: false, ...options }),
+  });
+const COMMAND = 'etcd-wizard uninstall homelab';
+const steps = ({ actions }: Plan, host = 'pi1') =>
+  actions.filter((action) => action.host === host).map((each) => (each.kind === 'move-aside' ? each.from : each.id));
+const ids = ({ findings }: Plan) => findings.map(({ id, hosts }) => `${id} ${hosts.join()}`);
+
+describe('uninstall', () => {
+  it('stops the members, moves all that is theirs aside, and the configuration last', () => {
+    const planned = plan(healthyWorld());
+    expect(stopsOf(planned)).toBe('');
+    expect(steps(planned)).toEqual([
+      'stop-member:pi1',
+      '/var/lib/etcd/homelab',
+      '/etc/etcd/ssl',
+      '/etc/systemd/system/etcd.service',
+      'daemon-reload:pi1',
+      '/etc/etcd/etcd.conf',
+    ]);
+    expect(ids(planned)).toEqual(['cluster-ends pi1,pi2,pi3']);
+    expect(planned.actions.every(({ host }) => host !== 'controller')).toBe(true);
+  });
+
+  it('finds nothing to do on hosts that have nothing of the cluster', () => {
+    expect(plan(newWorld())).toMatchObject({ actions: [], findings: [] });
+  });
+
+  it('leaves a host alone that belongs to another cluster by now', () => {
+    const world = healthyWorld();
+    for (const file of Object.values(factsOf(world, 'pi2').files))
+      file.content = file.content?.replaceAll('homelab', 'other');
+    const planned = plan(world);
+    expect(steps(planned, 'pi2')).toEqual([]);
+    expect(steps(planned)).not.toEqual([]);
+    expect(ids(planned)).toContain('other-cluster pi2');
+  });
+
+  it('takes down the others while a host is off, and says what stays there', () => {
+    const world = healthyWorld();
+    world.input.facts = world.input.facts.filter(({ host }) => host !== 'pi3');
+    world.input.unreachable = [{ host: 'pi3', reason: 'It did not answer within 10 s.', next: [] }];
+    const planned = plan(world);
+    expect(stopsOf(planned)).toBe('');
+    expect(ids(planned)).toContain('unreachable pi3');
+    expect(steps(planned, 'pi2')).not.toEqual([]);
+  });
+
+  it('stops where no host can be reached', () => {
+    const world = healthyWorld();
+    world.input.unreachable = world.input.facts.map(({ host }) => ({ host, reason: 'It did not answer.', next: [] }));
+    world.input.facts = [];
+    expect(stopsOf(plan(world))).toContain('unreachable');
+  });
+
+  it('keeps a replay from starting while a host was not reached', () => {
+    const world = newWorld();
+    world.input.state.uninstall = COMMAND;
+    expect(planCluster(world.input).findings[0]).toMatchObject({
+      id: 'uninstall-unfinished',
+      severity: 'stop',
+      remedy: expect.arrayContaining([COMMAND]),
+    });
+    expect(stopsOf(plan(world))).toBe('');
+  });
+
+  it('says after an interrupted run only how to go on, although the data is gone from most hosts', () => {
+    const world = healthyWorld();
+    world.input.state.uninstall = COMMAND;
+    delete world.input.observed;
+    for (const name of ['pi1', 'pi2'])
+      for (const folder of Object.values(factsOf(world, name).dataDirs))
+        Object.assign(folder, { hasWal: false, empty: true });
+    const { findings, actions } = planCluster(world.input);
+    expect(findings.map(({ id }) => id)).toEqual(['uninstall-unfinished']);
+    expect(actions).toEqual([]);
+  });
+
+  it('removes only packages that etcd-wizard installed, and only if asked to', () => {
+    const world = healthyWorld();
+    for (const { package: installed } of world.input.facts)
+      Object.assign(installed, { manager: 'apt', installed: '3.5.16-4' });
+    expect(ids(plan(world, { installedOn: ['pi1'] }))).toContain('packages-stay pi1');
+    const planned = plan(world, { installedOn: ['pi1'], removesPackages: true });
+    expect(steps(planned).at(-1)).toBe('remove-package:pi1');
+    expect(planned.actions.at(steps(planned).length - 1)?.commands).toEqual([
+      'apt-get remove -y etcd-server etcd-client',
+    ]);
+    expect(steps(planned, 'pi2')).not.toContain('remove-package:pi2');
+  });
+
+  it('removes etcd’s own release only if asked to, and where no other etcd runs by it', () => {
+    const world = healthyWorld();
+    for (const { files, host } of world.input.facts) {
+      const link = (path: string, target: string) => {
+        files[path] = rootFile(path, undefined, { target });
+      };
+      link('/usr/local/lib/etcd-wizard/current', 'etcd-v3.6.17');
+      link('/usr/local/bin/etcd', '/usr/local/lib/etcd-wizard/current/etcd');
+      link('/usr/local/bin/etcdctl', '/opt/mine/etcdctl');
+      if (host !== 'pi2') continue;
+      for (const file of Object.values(files)) file.content = file.content?.replaceAll('homelab', 'other');
+    }
+    expect(ids(plan(world))).toContain('release-stays pi1,pi3');
+    const planned = plan(world, { removesPackages: true });
+    expect(ids(planned)).not.toContain('release-stays pi1,pi3');
+    expect(steps(planned, 'pi2')).toEqual([]);
+    expect(planned.actions.at(steps(planned).length - 1)?.commands).toEqual([
+      'rm -rf /usr/local/bin/etcd /usr/local/lib/etcd-wizard',
+    ]);
+  });
+});
+
+describe('the warning that the cluster ends', () => {
+  it('leaves out a host of another cluster, which a note names', () => {
+    const world = healthyWorld();
+    for (const file of Object.values(factsOf(world, 'pi2').files))
+      file.content = file.content?.replaceAll('homelab', 'other');
+    expect(plan(world).findings).toMatchObject([
+      { id: 'cluster-ends', hosts: ['pi1', 'pi3'] },
+      { what: 'pi2 belongs to the cluster other, and is left alone.' },
+    ]);
+  });
+
+  it('leaves out a member that never had data, whose empty folder stays', () => {
+    const world = healthyWorld();
+    const facts = factsOf(world, 'pi1');
+    facts.etcdProcesses = [];
+    for (const folder of Object.values(facts.dataDirs)) Object.assign(folder, { hasWal: false, empty: true });
+    expect(ids(plan(world))).toEqual(['cluster-ends pi2,pi3']);
+    expect(steps(plan(world))).not.toContain('/var/lib/etcd/homelab');
+  });
+});

@@ -1,0 +1,80 @@
+/** What `uninstall` asks before its run, and forgets and advises after it. */
+import { describe, expect, it } from 'vitest';
+import { buildRequest, type UninstallOptions } from '../../../src/features/uninstall/run.ts';
+import { inspectCertificate } from '../../../src/pki/certificate.ts';
+import { openProfile } from '../../../src/profile/store.ts';
+import { settle } from '../../engine/outcome.ts';
+import { makeAuthority } from '../../health/cluster.ts';
+import { RequestHome, runAround } from '../request-home.ts';
+
+const home = new RequestHome();
+const { state } = home;
+const build = async (options: UninstallOptions, more = '', isOwn = false) =>
+  buildRequest(home.io(), await home.load(more, { isOwn }), isOwn ? './lab.yaml' : 'lab', options);
+
+describe('before the run', () => {
+  it.each<UninstallOptions>([{ confirm: 'attic' }, { removePackages: true }])('refuses %j', async (options) => {
+    expect(home.format(await settle(build(options)))).toMatchSnapshot();
+    await build({ ...options, dryRun: true });
+  });
+
+  it.each<[UninstallOptions, typed: boolean | undefined, outcome: string]>([
+    [{ asks: true }, true, 'removed'],
+    [{ asks: true }, false, 'declined'],
+    [{ confirm: 'lab' }, undefined, 'removed'],
+  ])('with %j and the name typed: %s, is %s', async (options, typed, outcome) => {
+    const asked: string[] = [];
+    const typeName = async (...words: string[]) => asked.push(...words) > 0 && typed === true;
+    expect((await runAround(await build(options), ['removed'], { typeName })).end.outcome).toBe(outcome);
+    expect(asked).toEqual(typed === undefined ? [] : ['lab', 'lab is taken down on pi1 and pi2. The plan comes next.']);
+  });
+
+  it('asks nothing once an earlier run has begun', async () => {
+    await (await build({ confirm: 'lab' })).operation?.begin?.({ state } as never, new Map());
+    expect((await state.read()).uninstall).toBe('etcd-wizard uninstall lab');
+    expect((await runAround(await build({}), ['removed'])).end.outcome).toBe('removed');
+  });
+});
+
+describe('after the run', () => {
+  const TOKEN = 'etcd: { token: lab-1 }';
+  const VAULT = 'address: "https://vault.example", mount: pki, roles: { server: s, peer: p, client: c }';
+  const OFF = [
+    { id: 'unreachable', hosts: ['pi2'] },
+    { id: 'other', hosts: ['pi1'] },
+  ];
+  async function conclude(more: string, { isOwn = false, findings = [] as object[] } = {}) {
+    await state.saveResolved({ token: 'lab-1', versions: {} });
+    const { operation, profile } = await build({ confirm: 'lab' }, more, isOwn);
+    const summary = await operation?.conclude?.({ state } as never, { findings } as never);
+    const { etcd, ca } = (await openProfile(home, isOwn ? profile.path : 'lab')).file;
+    return { summary, profile: { etcd, ca }, token: (await state.read()).resolved?.token };
+  }
+
+  it.each<[string, string, Parameters<typeof conclude>[1]?]>([
+    ['of a saved profile', TOKEN],
+    ['while a host is off', TOKEN, { findings: OFF }],
+    ['of the user’s own file', 'snapshots: { every: 1d }', { isOwn: true }],
+    ['of the user’s own file with a token', TOKEN, { isOwn: true }],
+    ['with copies', 'snapshots: { every: 1d, copies: { to: /mnt/usb } }\netcd: { token: lab-1, clientPort: 12379 }'],
+    ['with logins of Vault', `ca: { source: vault, vault: { ${VAULT}, auth: approle, roleId: etcd } }`],
+  ])('%s', async (_, more, options) => {
+    expect(home.format(await conclude(more, options))).toMatchSnapshot();
+  });
+
+  it('names the hosts whose etcd was stopped for it', async () => {
+    await state.journal({ action: 'stop-foreign:pi2:etcd', state: 'done' });
+    expect((await conclude('')).summary?.slice(1, 3)).toEqual([
+      'Another etcd ran on pi2 before. If its data was not moved aside, this starts it again there:',
+      '  sudo systemctl enable --now etcd',
+    ]);
+  });
+
+  it('the profile names the CA that is kept, if it named one', async () => {
+    const { caPem } = await makeAuthority();
+    await state.saveCa('client', { certificatePem: caPem });
+    const { fingerprint } = inspectCertificate(caPem);
+    expect((await conclude('ca: { fingerprint: "SHA256:AA:BB" }')).profile).toEqual({ ca: { fingerprint } });
+    expect((await conclude('ca: { source: self-signed }')).profile).toEqual({ ca: { source: 'self-signed' } });
+  });
+});

@@ -1,0 +1,86 @@
+/** What the app offers before an upgrade. */
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeEach, expect, it } from 'vitest';
+import { listUpgrades } from '../../../src/features/upgrade/releases.ts';
+import type { CommandIo } from '../../../src/frontends/io.ts';
+import { ProfileStore } from '../../../src/profile/store.ts';
+import { ClusterState } from '../../../src/state/cluster.ts';
+import { controllerPaths } from '../../../src/state/paths.ts';
+import { Home } from '../../commands/command.ts';
+import { startMirror } from '../../engine/archive/mirror.ts';
+
+const home = new Home();
+const environment = { HOME: home.path };
+const { signal } = new AbortController();
+const io = { environment, signal, paths: controllerPaths(environment) } as Partial<CommandIo> as CommandIo;
+
+beforeEach(async () => void Object.assign(environment, await startMirror([])));
+
+async function offer(name: string, etcd: Record<string, unknown>, versions?: Record<string, string>) {
+  const hosts = [{ name: 'pi1', address: '10.0.11.1' }];
+  await new ProfileStore(io.paths.config).save({ schemaVersion: 1, name, hosts, etcd });
+  if (versions !== undefined) await new ClusterState(io.paths.state, name).saveResolved({ token: 't', versions });
+  const { releases, ...more } = await listUpgrades(io, name);
+  return { ...more, releases: releases.map(({ text }) => text) };
+}
+const archives = (folder: string, version: string) => ({
+  install: 'archive',
+  archives: ['amd64', 'arm64'].map((arch) => ({ arch, path: `${folder}/etcd-v${version}-linux-${arch}.tar.gz` })),
+});
+
+it('offers packages by the oldest version that a member runs', async () => {
+  expect(await offer('packaged', { install: 'package' }, { pi1: '3.5.33', pi2: '3.5.16' })).toEqual({
+    releases: ['3.5.36'],
+  });
+});
+
+it('offers only local archives that are there for each kind of processor', async () => {
+  for (const name of ['3.5.33-linux-amd64', '3.5.33-linux-arm64', '3.5.36-linux-amd64', '3.6.17-linux-amd64'])
+    await writeFile(join(home.path, `etcd-v${name}.tar.gz`), '');
+  expect(await offer('local', archives('~', '3.5.16'))).toEqual({
+    present: '3.5.16',
+    folder: home.path,
+    releases: ['3.5.33   fixes only (recommended)'],
+  });
+});
+
+it('offers packages to a profile whose archives are not used', async () => {
+  const etcd = { ...archives('/srv', '3.4.9'), install: 'package' };
+  expect(await offer('unused', etcd, { pi1: '3.5.33' })).toEqual({ releases: ['3.5.36', '3.6.17'] });
+});
+
+it('says which of etcd’s own releases bring the next minor version', async () => {
+  const url = 'https://example.net/etcd-v3.5.33-linux-arm64.tar.gz';
+  expect(await offer('remote', { install: 'archive', archives: [{ arch: 'arm64', url }] })).toEqual({
+    present: '3.5.33',
+    folder: undefined,
+    releases: ['3.5.36   fixes only (recommended)', '3.6.17   the next minor version'],
+  });
+});
+
+it('offers patch releases that were published after this version of the wizard', async () => {
+  Object.assign(environment, await startMirror(['3.5.37', '3.6.18', '3.6.19', '3.7.5']));
+  expect(await offer('official', { install: 'archive', version: '3.5.36' })).toMatchObject({
+    releases: ['3.5.37   fixes only (recommended)', '3.6.19   the next minor version'],
+  });
+});
+
+it('offers a release with known faults only if there is no better one', async () => {
+  const folder = join(home.path, 'old');
+  await mkdir(folder);
+  for (const version of ['3.5.18', '3.5.17']) await writeFile(join(folder, `etcd-v${version}-linux-amd64.tar.gz`), '');
+  const path = `${folder}/etcd-v3.5.16-linux-amd64.tar.gz`;
+  expect(await offer('faulty', { install: 'archive', archives: [{ arch: 'amd64', path }] })).toEqual({
+    present: '3.5.16',
+    folder,
+    releases: ['3.5.18   fixes only (has known faults)', '3.5.17   fixes only (has known faults)'],
+  });
+});
+
+it('rejects what an upgrade would refuse, before it asks for a release', async () => {
+  await expect(offer('elsewhere', { install: 'present' })).rejects.toMatchObject({
+    code: 'bad-input',
+    message: 'The hosts of elsewhere have etcd from elsewhere than a release archive.',
+  });
+});

@@ -1,0 +1,47 @@
+/** `vault check` with a Vault that answers as told: each finding has its sign, and a failure its exit code. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { CannedVault, type Replies, ROLE } from '../../ca/vault/canned-vault.ts';
+import { HostedHome } from '../../commands/hosted-home.ts';
+import { NOW } from '../../pki/certificates.ts';
+
+const home = new HostedHome([]);
+const vault = new CannedVault();
+
+beforeAll(async () => {
+  await vault.start();
+  home.words.set(vault.address, 'http://VAULT');
+  const roles = { server: 'pi1', peer: 'pi1', client: 'pi1' };
+  const hosts = [{ name: 'pi1', address: '10.0.11.1', dnsNames: ['etcd.home'] }];
+  const settings = { address: vault.address, plainHttp: true, auth: 'userpass', username: 'etcd-pi1', roles };
+  const ca = { source: 'vault', vault: settings };
+  await writeFile(join(home.path, 'lab.yaml'), JSON.stringify({ schemaVersion: 1, name: 'lab', hosts, ca }));
+});
+afterAll(vault.stop);
+
+/** @param input typed at a terminal */
+function check(replies: Replies, options = '', input?: string): Promise<string> {
+  // Its certificates are as old as its clock.
+  vault.reset(replies, Date.now() - NOW);
+  const env = { VAULT_ADDR: vault.address, ...(input === undefined && { ETCD_WIZARD_VAULT_PASSWORD: 'one two' }) };
+  return home.show(`vault check ./lab.yaml ${options}`.trim(), { env, input, isTyped: input !== undefined });
+}
+
+it('lists what is fine, what to consider and what stops a replay', async () => {
+  const short = { 'pki/roles/pi1': { data: { ...ROLE, max_ttl: 86_400, allow_any_name: false } } };
+  const shown = [
+    await check({}),
+    await check(short),
+    await check(short, '--json'),
+    await check({ 'sys/health': { status: 429, more: { initialized: true, sealed: false, standby: true } } }),
+    await check({}, '', '\n'),
+  ];
+  await writeFile(
+    join(home.path, 'own.yaml'),
+    'schemaVersion: 1\nname: own\nhosts: [{ name: a, address: 10.0.0.1 }]\n',
+  );
+  shown.push(await home.show('vault check ./own.yaml'));
+  const text = shown.join('\n').replaceAll(/(?<=SHA256:)[\dA-F:]+/g, 'FINGERPRINT');
+  await expect(text).toMatchFileSnapshot('check.txt');
+});

@@ -1,0 +1,115 @@
+/** The passphrase of a new CA's key: nothing opens the key if it was mistyped. */
+import { beforeAll, expect, it } from 'vitest';
+import { RememberedSecrets } from '../../src/ca/remembered-secrets.ts';
+import { preparePhase } from '../../src/features/certs/rotate-ca/run.ts';
+import { buildRequest } from '../../src/features/replay/run.ts';
+import type { CommandIo } from '../../src/frontends/io.ts';
+import { createCa } from '../../src/pki/ca.ts';
+import { decryptKey, encryptKey } from '../../src/pki/private-key.ts';
+import type { Interaction, RunContext } from '../../src/plan/interaction.ts';
+import { openProfile, ProfileStore } from '../../src/profile/store.ts';
+import type { ConvergeRequest } from '../../src/runner/converge.ts';
+import { ClusterState } from '../../src/state/cluster.ts';
+import { controllerPaths } from '../../src/state/paths.ts';
+import { Home } from '../commands/command.ts';
+import { leafSpec } from '../pki/certificates.ts';
+
+const home = new Home();
+const environment = { HOME: home.path };
+const io = { environment, paths: controllerPaths(environment), secrets: {} } as Partial<CommandIo> as CommandIo;
+
+beforeAll(async () => {
+  const hosts = [{ name: 'pi1', address: '127.0.0.1', ssh: { port: 1 } }];
+  await new ProfileStore(io.paths.config).save({ schemaVersion: 1, name: 'lab', hosts });
+  const state = new ClusterState(io.paths.state, 'lab');
+  const ca = await createCa({ commonName: 'CA', keyAlgorithm: 'ecdsa-p256', validityDays: 10, now: Date.now() });
+  await state.saveCa('client', { ...ca, keyPem: encryptKey(ca.keyPem, 'the old one') });
+  await state.clients.save({
+    spec: leafSpec({ id: 'client/root' }),
+    certificatePem: ca.certificatePem,
+    keyPem: ca.keyPem,
+  });
+});
+
+const open = (pem: string | undefined, passphrase = '') => decryptKey(pem ?? '', passphrase).split('\n', 1)[0];
+const RUNS = {
+  'certs rotate-ca': async (run: RunContext, typed: string | undefined) =>
+    open((await preparePhase(io, 'lab', {}, run)).step.keys?.client, typed),
+  'replay --encrypt-ca': async (run: RunContext, typed: string | undefined) => {
+    const request = await buildRequest(io, await openProfile(io, 'lab'), 'lab', { encryptCa: true });
+    const converge = ({ newCaPassphrase }: ConvergeRequest) =>
+      Promise.reject(new Error(`${newCaPassphrase === typed}`));
+    await request.around?.(converge, run);
+  },
+};
+
+const CASES: [string, (string | undefined)[]][] = [
+  ['is typed twice', ['correct horse', 'correct horse']],
+  ['is mistyped', ['correct horse', 'correct hrose']],
+  ['is guessed at once', ['horse']],
+  ['is missing', [undefined]],
+];
+
+it('a new passphrase is asked for until it is certain', async () => {
+  const results: unknown[] = [];
+  for (const [command, start] of Object.entries(RUNS))
+    for (const [title, typed] of CASES) {
+      const asked: string[] = [];
+      // The app knows the old key's passphrase from an earlier run.
+      const answers = ['the old one', ...typed];
+      const person = { secret: async ({ prompt }) => answers[asked.push(prompt) - 1] } as Partial<Interaction>;
+      const interaction = new RememberedSecrets().wrap(person as Interaction);
+      await interaction.secret({ id: 'ca:lab', kind: 'ca-passphrase', prompt: 'before', retry: false });
+      const run = { interaction, signal: new AbortController().signal, emit: () => {} };
+      const result = await start(run, typed[0]).catch((error: Error) => error.message);
+      results.push([`${command}: it ${title}`, ...asked.slice(1), result]);
+    }
+  expect(results).toMatchInlineSnapshot(`
+    [
+      [
+        "certs rotate-ca: it is typed twice",
+        "New passphrase for the new CA’s key",
+        "Once more:",
+        "-----BEGIN PRIVATE KEY-----",
+      ],
+      [
+        "certs rotate-ca: it is mistyped",
+        "New passphrase for the new CA’s key",
+        "Once more:",
+        "The two passphrases differ. Nothing was written.",
+      ],
+      [
+        "certs rotate-ca: it is guessed at once",
+        "New passphrase for the new CA’s key",
+        "The new passphrase is too easy to guess. Nothing was written.",
+      ],
+      [
+        "certs rotate-ca: it is missing",
+        "New passphrase for the new CA’s key",
+        "A passphrase for the new CA’s key is needed: the old one has one.",
+      ],
+      [
+        "replay --encrypt-ca: it is typed twice",
+        "New passphrase for the CA’s key",
+        "Once more:",
+        "true",
+      ],
+      [
+        "replay --encrypt-ca: it is mistyped",
+        "New passphrase for the CA’s key",
+        "Once more:",
+        "The two passphrases differ. Nothing was written.",
+      ],
+      [
+        "replay --encrypt-ca: it is guessed at once",
+        "New passphrase for the CA’s key",
+        "The new passphrase is too easy to guess. Nothing was written.",
+      ],
+      [
+        "replay --encrypt-ca: it is missing",
+        "New passphrase for the CA’s key",
+        "A passphrase for the CA’s key is needed.",
+      ],
+    ]
+  `);
+});
