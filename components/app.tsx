@@ -5,7 +5,6 @@ import { nameProgram } from '../src/base/program-name.ts';
 import type { HealthSource } from '../src/health/types.ts';
 import { describeDeletion } from '../src/wizard/profile-text.ts';
 import type { WizardDraft } from '../src/wizard/types.ts';
-import type { ClusterAction } from './actions.ts';
 import type { DoctorStart } from './doctor-services.ts';
 import { Keys } from './keys.tsx';
 import { type Destination, findStart, followAction, followHomeAction, followRun, UNCHANGED } from './navigate.ts';
@@ -111,7 +110,6 @@ function Screens({ services, signal, onExit, start = { start: 'home' }, interval
           prompts={prompts}
           onAction={(action) => act(action, from.name)}
           onMember={(member) => openHealth(from.name, { member })}
-          onRenew={(renew) => run(from.name, { operation: { kind: 'replay', renew } })}
           onOperate={(operation) => {
             page.current = { ...from, last: operation };
             run(from.name, { operation });
@@ -157,9 +155,9 @@ function Screens({ services, signal, onExit, start = { start: 'home' }, interval
     else openHealth(name);
   }
 
-  function act(action: ClusterAction, name: string): void {
+  function act(action: string, name: string): void {
     const hasProblem = memory.profiles?.some((each) => each.name === name && each.problem !== undefined) ?? false;
-    open(followAction(action, name, hasProblem));
+    open(followAction(services.clusterActions, action, name, hasProblem));
   }
 
   function forget(name: string): void {
@@ -295,6 +293,7 @@ function Screens({ services, signal, onExit, start = { start: 'home' }, interval
     const screen = (
       <HealthPane
         source={source}
+        actions={services.clusterActions}
         message={message}
         member={pane.member}
         interval={interval}

@@ -48,17 +48,17 @@ const HOME: Record<HomeAction, Destination> = {
 export const followHomeAction = (action: HomeAction): Destination => HOME[action];
 
 /** @param hasProblem the profile cannot be read */
-export function followAction(action: ClusterAction, name: string, hasProblem: boolean): Destination {
+export function followAction(
+  actions: readonly ClusterAction[],
+  action: string,
+  name: string,
+  hasProblem: boolean,
+): Destination {
+  const operation = actions.find(({ id }) => id === action)?.operation;
+  if (operation !== undefined) return { to: 'run', name, options: { operation } };
   switch (action) {
     case 'replay':
       return { to: 'run', name };
-    case 'snapshot':
-      return { to: 'run', name, options: { operation: { kind: 'save-snapshot' } } };
-    case 'uninstall':
-    case 'defrag':
-    case 'save-daily':
-    case 'drill':
-      return { to: 'run', name, options: { operation: { kind: action } } };
     case 'health':
       return { to: 'health', name };
     case 'diagnose':
@@ -73,8 +73,8 @@ export function followAction(action: ClusterAction, name: string, hasProblem: bo
     case 'more':
       return { to: 'page', page: { name } };
     case 'settings':
-      // They cannot be shown until the error in them is mended.
-      if (hasProblem) return followAction('edit', name, hasProblem);
+      // An invalid profile can only be opened in the editor.
+      if (hasProblem) return followAction(actions, 'edit', name, hasProblem);
       return { to: 'page', page: { name, page: action } };
     default:
       return { to: 'page', page: { name, page: action } };

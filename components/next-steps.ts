@@ -1,14 +1,13 @@
 /** What the screen offers after the first run of a cluster. */
 import { t } from '../src/base/language.ts';
-import type { ClusterAction } from './actions.ts';
 import type { NextStep } from './screens/run-screen.tsx';
 import type { RunResult } from './services.ts';
 
-const STEPS: readonly (readonly [ClusterAction, key: string, title: string])[] = [
+const STEPS: readonly (readonly [id: string, key: string, title: string])[] = [
   ['shell', 'e', t`a shell in which etcdctl works`],
   ['handoffs', 'p', t`connect a program: Kubernetes, K3s, Patroni, Prometheus`],
   ['backups', 'b', t`save its data every day`],
 ];
 
-export const buildNextSteps = (choose: (action: ClusterAction, result: RunResult) => void): NextStep[] =>
+export const buildNextSteps = (choose: (id: string, result: RunResult) => void): NextStep[] =>
   STEPS.map(([id, key, title]) => ({ key, title, run: (result) => choose(id, result) }));

@@ -3,7 +3,6 @@ import type { ReactNode } from 'react';
 import { t } from '../src/base/language.ts';
 import type { HealthSource } from '../src/health/types.ts';
 import type { WizardDraft } from '../src/wizard/types.ts';
-import type { ClusterPage } from './actions.ts';
 import type { Operation } from './operations.ts';
 
 /** The screen that is open, and what an interruption has to stop or close. */
@@ -24,7 +23,7 @@ export interface OpenPage {
   name: string;
   /** Its health pane. */
   isLive?: true;
-  page?: ClusterPage | undefined;
+  page?: string | undefined;
   /** Selected first on the page of members. */
   member?: string | undefined;
   /** Started from the page before. */

@@ -20,6 +20,7 @@ import type {
   WizardContext,
   WizardDraft,
 } from '../src/wizard/types.ts';
+import type { ClusterAction } from './actions.ts';
 import type { DoctorServices } from './doctor-services.ts';
 import type { OpenedSnapshot, Operation, Proposal, Upgrades } from './operations.ts';
 
@@ -134,6 +135,8 @@ export interface RunningCluster {
 
 export interface AppServices {
   version: string;
+  /** The menu of a saved cluster. */
+  clusterActions: readonly ClusterAction[];
   listProfiles(): Promise<SavedProfile[]>;
   /** @throws WizardError */
   loadProfile(name: string): Promise<LoadedProfile>;

@@ -47,7 +47,7 @@ const ONLY: [target: string[], modules: string[]][] = [
   [['@inquirer/prompts'], ['src/frontends/']],
   [['ink'], ['src/terminal/ink.ts']],
   [['react'], ['src/terminal/', 'src/frontends/ink/', 'components/']],
-  [['commander'], ['src/runner/', 'src/features/', 'src/commands/']],
+  [['commander'], ['src/runner/cli-command.ts', 'src/commands/']],
 ];
 
 /** Modules whose functions depend on their arguments alone: no hosts, no files, no clock, no screen. */

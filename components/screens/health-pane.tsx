@@ -4,7 +4,7 @@ import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react'
 import { t } from '../../src/base/language.ts';
 import type { ClusterHealth, HealthSource } from '../../src/health/types.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
-import { CLUSTER_ACTIONS, type ClusterAction, MAIN_ACTIONS, UPGRADE_KEY } from '../actions.ts';
+import { type ClusterAction, MAIN_ACTIONS, UPGRADE_KEY } from '../actions.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
 import { BLANK, paragraph, type Rows } from '../lines.ts';
@@ -40,7 +40,8 @@ export interface HealthPaneProps {
   /** Opens the doctor; absent if there is none. */
   onDiagnose?: (() => void) | undefined;
   /** What can be done with a saved cluster; absent outside the app. */
-  onAction?: ((action: ClusterAction) => void) | undefined;
+  actions?: readonly ClusterAction[];
+  onAction?: ((id: string) => void) | undefined;
   /** The practice fault of the embedded cluster is shown. */
   isFaultRevealed?: boolean | undefined;
   /** Reveals the practice fault. */
@@ -92,7 +93,8 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
         help: t`find the cause of a problem, with evidence`,
         run: onDiagnose,
       },
-    onAction !== undefined && buildActionBindings(onAction, columns < NARROW ? 4 : MAIN_ACTIONS.length),
+    onAction !== undefined &&
+      buildActionBindings(props.actions ?? [], onAction, columns < NARROW ? 4 : MAIN_ACTIONS.length),
     source.tried?.fault !== undefined &&
       !isFaultRevealed &&
       onReveal !== undefined && { keys: ['t'], hint: t`reveal`, help: t`show the injected fault`, run: onReveal },
@@ -173,13 +175,13 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
  * The main actions come first in the footer. Health is this page, and the doctor has a key of its own.
  * @param hinted so many have a hint, which leaves room for the way to all others and back
  */
-function buildActionBindings(run: (action: ClusterAction) => void, hinted: number): Binding[] {
-  const toBinding = (id: ClusterAction, hint?: string): Binding[] => {
-    const { key, title, detail } = CLUSTER_ACTIONS.find((each) => each.id === id) ?? {};
+function buildActionBindings(actions: readonly ClusterAction[], run: (id: string) => void, hinted: number): Binding[] {
+  const toBinding = (id: string, hint?: string): Binding[] => {
+    const { key, title, detail } = actions.find((each) => each.id === id) ?? {};
     return key === undefined ? [] : [{ keys: [key], hint, help: `${title}: ${detail}`, run: () => run(id) }];
   };
   // The first binding of a key is the one that counts.
-  const others = CLUSTER_ACTIONS.filter(({ id }) => id !== 'health' && id !== 'diagnose');
+  const others = actions.filter(({ id }) => id !== 'health' && id !== 'diagnose');
   return [
     ...MAIN_ACTIONS.flatMap(([id, hint], index) => toBinding(id, index < hinted ? hint : undefined)),
     { keys: ['o'], hint: t`more`, help: t`everything that can be done with this cluster`, run: () => run('more') },

@@ -3,7 +3,7 @@ import { t } from '../../src/base/language.ts';
 import type { Nested } from '../../src/base/nested.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
-import { CLUSTER_ACTIONS, type ClusterAction, HOME_ACTIONS, type HomeAction } from '../actions.ts';
+import { type ClusterAction, HOME_ACTIONS, type HomeAction } from '../actions.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
 import { BLANK, dim, justify, type Line, line, notice, renderTitle } from '../lines.ts';
@@ -21,10 +21,10 @@ import { renderEntries } from './menu-screen.tsx';
 import { type HomeMemory, useSavedClusters } from './saved-clusters.ts';
 
 export interface HomeProps {
-  services: Pick<AppServices, 'version' | 'listProfiles' | 'checkStatus' | 'loadDraft'>;
+  services: Pick<AppServices, 'version' | 'clusterActions' | 'listProfiles' | 'checkStatus' | 'loadDraft'>;
   memory: HomeMemory;
   onChoose(action: HomeAction): void;
-  onCluster(action: ClusterAction, name: string): void;
+  onCluster(id: string, name: string): void;
   /** An error message was pasted. */
   onExplain(text: string): void;
   onQuit(): void;
@@ -80,7 +80,8 @@ export function Home(props: HomeProps): ReactNode {
   const cluster = clusters[index];
   memory.chosen = ids[index];
   useBindings([
-    cluster !== undefined && buildClusterBindings(cluster, (action) => onCluster(action, cluster.name)),
+    cluster !== undefined &&
+      buildClusterBindings(services.clusterActions, cluster, (action) => onCluster(action, cluster.name)),
     entries.flatMap(({ id, key, title }) =>
       key === undefined ? [] : [{ keys: [key], help: title, run: () => onChoose(id) }],
     ),
@@ -124,31 +125,34 @@ function renderDetails(cluster: SavedCluster | undefined, cells: number): Line[]
 }
 
 /** Shown in the footer. All other keys of the cluster's page work here, too. */
-const HINTS: Partial<Record<ClusterAction, string>> = { diagnose: t`diagnose`, shell: t`shell`, delete: t`forget` };
+const HINTS: Partial<Record<string, string>> = { diagnose: t`diagnose`, shell: t`shell`, delete: t`forget` };
 
 /** A damaged profile can be mended or forgotten. */
-const ON_DAMAGED: readonly ClusterAction[] = ['settings', 'delete'];
+const ON_DAMAGED = ['settings', 'delete'];
 /** Before the first run there is nothing else to act on. */
-const ON_NEW: readonly ClusterAction[] = ['replay', 'settings', 'delete'];
+const ON_NEW = ['replay', 'settings', 'delete'];
 
 function buildClusterBindings(
+  actions: readonly ClusterAction[],
   { problem, status }: SavedCluster,
-  run: (action: ClusterAction) => void,
+  run: (id: string) => void,
 ): Nested<Binding> {
   const works = problem !== undefined ? ON_DAMAGED : status?.state === 'new' ? ON_NEW : undefined;
   return [
-    CLUSTER_ACTIONS.filter(({ id }) => works?.includes(id) ?? true).flatMap(({ id, key, title, detail }) =>
-      key === undefined
-        ? []
-        : [
-            {
-              keys: [key],
-              hint: HINTS[id] ?? (problem === undefined ? undefined : title),
-              help: `${title}: ${detail}`,
-              run: () => run(id),
-            },
-          ],
-    ),
+    actions
+      .filter(({ id }) => works?.includes(id) ?? true)
+      .flatMap(({ id, key, title, detail }) =>
+        key === undefined
+          ? []
+          : [
+              {
+                keys: [key],
+                hint: HINTS[id] ?? (problem === undefined ? undefined : title),
+                help: `${title}: ${detail}`,
+                run: () => run(id),
+              },
+            ],
+      ),
     problem === undefined && {
       keys: ['o'],
       hint: t`more`,

@@ -1,7 +1,7 @@
 /** Progress of a run, collected from its events. */
 import { t } from '../../src/base/language.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
-import type { ActionKind, Plan } from '../../src/plan/types.ts';
+import type { Plan } from '../../src/plan/types.ts';
 import { formatDuration } from '../../src/terminal/units.ts';
 
 /** Columns of the run screen in chronological order. */
@@ -21,7 +21,7 @@ const PHASE_OF: Partial<Record<string, Phase>> = {
   start: 'start',
   restart: 'start',
   'drill-pause': 'start',
-} satisfies Partial<Record<ActionKind, Phase>>;
+};
 
 export const getPhase = (kind: string): Phase => PHASE_OF[kind] ?? 'prepare';
 /** Outcomes that leave nothing to be done. */

@@ -3,24 +3,9 @@
 import { type Command, CommanderError, Help, Option } from 'commander';
 import { EXIT, WizardError } from '../base/errors.ts';
 import { LANGUAGES, t } from '../base/language.ts';
-import { addAdoptCommand } from '../features/adopt/command.ts';
-import { addNotifyCommand } from '../features/alerts/command.ts';
-import { addCertsCommands } from '../features/certs/command.ts';
-import { addDefragCommand } from '../features/defrag/command.ts';
-import { addDrillCommand } from '../features/drill/command.ts';
-import { addHandoffCommands } from '../features/handoff/command.ts';
-import { addHealthCommand } from '../features/health/command.ts';
-import { addMemberCommands } from '../features/members/command.ts';
-import { addProfileCommands } from '../features/profile/command.ts';
-import { addReplayCommands } from '../features/replay/command.ts';
-import { addRestartCommand } from '../features/restart/command.ts';
-import { addShellCommand } from '../features/shell/command.ts';
-import { addSnapshotCommands } from '../features/snapshots/command.ts';
-import { addUninstallCommand } from '../features/uninstall/command.ts';
-import { addUpgradeCommand } from '../features/upgrade/command.ts';
-import { addVaultCommands } from '../features/vault/command.ts';
+import { CORE_FEATURES, MAINTENANCE_FEATURES } from '../features/index.ts';
 import { type CommandIo, type GlobalFlags, nameCommands } from '../frontends/io.ts';
-import { CliCommand, parseSeconds } from '../runner/cli-command.ts';
+import { CliCommand } from '../runner/cli-command.ts';
 import { addCompletionCommand } from './completion/command.ts';
 import { addDoctorCommand } from './doctor/command.ts';
 import { addNewCommand } from './new/command.ts';
@@ -42,7 +27,7 @@ export function createProgram(version: string, start: ConstructorParameters<type
         Object.keys(LANGUAGES),
       ),
     )
-    .option('--refresh <seconds>', 'redraw screens no more often than this, for slow serial lines', parseSeconds(0.2))
+    .secondsOption('--refresh <seconds>', 'redraw screens no more often than this, for slow serial lines', 0.2)
     .option('--verbose', 'also show each command that runs on a host, and what it prints')
     .option('--log-file <file>', 'also append every step to this file, as JSON')
     .helpOption('-h, --help', 'show this help')
@@ -60,24 +45,9 @@ export function createProgram(version: string, start: ConstructorParameters<type
     );
   addNewCommand(program);
   addTryCommand(program);
-  addReplayCommands(program);
-  addAdoptCommand(program);
-  addHealthCommand(program);
-  addShellCommand(program);
-
+  for (const feature of CORE_FEATURES) feature.addCommands(program);
   addDoctorCommand(program);
-  addCertsCommands(program);
-  addHandoffCommands(program);
-  addProfileCommands(program);
-  addVaultCommands(program);
-  addMemberCommands(program);
-  addSnapshotCommands(program);
-  addNotifyCommand(program);
-  addDrillCommand(program);
-  addDefragCommand(program);
-  addRestartCommand(program);
-  addUpgradeCommand(program);
-  addUninstallCommand(program);
+  for (const feature of MAINTENANCE_FEATURES) feature.addCommands(program);
   addCompletionCommand(program);
   return program;
 }

@@ -112,12 +112,7 @@ export type Action = ActionBase &
     | { kind: 'snapshot-place'; folder: string; dataDir: string; walDir?: string }
     /** Makes etcd's own users and roles those of the profile. `pauses`: only switches them off, until a later action of this kind. */
     | { kind: 'users'; pauses?: true }
-    /** Parts of a drill. On a host: by its own login. On the controller: by the CA. */
-    | { kind: 'drill-renewal' }
-    /** Restores a snapshot aside. `snapshot`: on the host; absent: of the present data. */
-    | { kind: 'drill-restore'; snapshot?: { path: string; bytes: number; at: number }; version: string }
-    /** Stops the member under a client that writes. */
-    | { kind: 'drill-pause'; seconds: number }
+    | FeatureAction
     /** Runs its commands as shown, until one fails. With `removes` or `writes` it does that instead, and the commands are equivalents. */
     | { kind: 'mend'; removes?: { packages: string[]; manager: PackageManager }; writes?: TextFile[] }
     /** Measures fsync in the data directory's file system; only for new clusters. */
@@ -153,6 +148,11 @@ export type Action = ActionBase &
     /** Restarts one member of a running cluster, with checks of quorum and health before and after. */
     | ({ kind: 'restart'; wasRunning: boolean } & Upgrade)
   );
+
+/** The fields of actions that only one feature plans, by kind. The feature adds them with `declare module`. */
+// biome-ignore lint/suspicious/noEmptyInterface: only an interface can be extended from other modules
+export interface FeatureActions {}
+type FeatureAction = { [Kind in keyof FeatureActions]: { kind: Kind } & FeatureActions[Kind] }[keyof FeatureActions];
 
 export type ActionKind = Action['kind'];
 export type ActionOf<K extends ActionKind> = Extract<Action, { kind: K }>;

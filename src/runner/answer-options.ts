@@ -1,17 +1,17 @@
 /** A flag for a question of the wizard. */
 
-import { Option } from 'commander';
 import { t } from '../base/language.ts';
 import { toFlagName } from '../wizard/preset-answers.ts';
 import { MULTI_VALUE_KINDS } from '../wizard/questions/common.ts';
 import type { Question } from '../wizard/types.ts';
-import { collectValue } from './cli-command.ts';
+import type { CliCommand } from './cli-command.ts';
 
-export function createAnswerOption(question: Question): Option {
-  const option = new Option(`--${toFlagName(question.id)} <${getValueName(question)}>`, formatQuestionHelp(question));
-  return MULTI_VALUE_KINDS.includes(question.kind)
-    ? option.argParser((value: string, before: string[] | undefined) => collectValue(value, before ?? []))
-    : option;
+export function addAnswerOption(command: CliCommand, question: Question): void {
+  const flags = `--${toFlagName(question.id)} <${getValueName(question)}>`;
+  const option = command.createOption(flags, formatQuestionHelp(question));
+  if (MULTI_VALUE_KINDS.includes(question.kind))
+    option.argParser((value: string, before: string[] = []) => [...before, value]);
+  command.addOption(option);
 }
 
 const NAMES: Readonly<Record<string, string>> = { choice: 'choice', number: 'n', hosts: 'lines', names: 'host=names' };

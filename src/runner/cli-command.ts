@@ -1,9 +1,7 @@
-/** Definitions and options shared by the commands. */
+/** commander's Command, with the arguments and options that our commands share. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '../base/duration.ts';
 import type { CommandIo } from '../frontends/io.ts';
-
-export const PROFILE = ['<profile>', 'name of a saved profile, or path of a file'] as const;
 
 /** @returns the exit code */
 type Work = (io: CommandIo, ...args: never[]) => Promise<number>;
@@ -32,6 +30,19 @@ export class CliCommand extends Command {
     return this.addHelpText('before', `Examples:\n${lines.map((line) => `  ${line}`).join('\n')}\n`);
   }
 
+  profileArgument(name: '<profile>' | '[profile]' = '<profile>'): this {
+    return this.argument(name, 'name of a saved profile, or path of a file');
+  }
+
+  dryRunOption(): this {
+    return this.option('--dry-run', 'show the plan and stop');
+  }
+
+  /** A duration; a plain number means seconds. */
+  secondsOption(flags: string, description: string, minimum: number, byDefault?: number): this {
+    return this.option(flags, description, parseSeconds(minimum), byDefault);
+  }
+
   repeatableOption(flags: string, description: string): this {
     const option = new Option(flags, `${description}; may be given several times`);
     return this.addOption(option.argParser(collectValue).default([], 'none'));
@@ -55,10 +66,9 @@ export class CliCommand extends Command {
   }
 }
 
-export const collectValue = (value: string, before: string[]): string[] => [...before, value];
+const collectValue = (value: string, before: string[]): string[] => [...before, value];
 
-/** Parser of a time; a plain number are seconds. @param minimum in seconds */
-export const parseSeconds =
+const parseSeconds =
   (minimum: number) =>
   (value: string): number => {
     const number = parseDuration(value, 1);

@@ -16,7 +16,6 @@ import {
   PROGRAM_FOLDER,
   PROGRAMS,
 } from '../../src/etcd/release.ts';
-import PAUSE_MEMBER from '../../src/features/drill/pause-member.sh';
 import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import type { Answer, MemoryHost, Request } from '../hosts/memory-host.ts';
@@ -243,7 +242,7 @@ export class LivingCluster extends HostedHome<Name> {
     ],
     [SWITCH_SCRIPT, (name, [, release = '']) => this.#switch(name, release)],
     [
-      PAUSE_MEMBER,
+      'echo @stopped',
       async (name) => {
         this.#note(name, 'pause');
         await this.etcd.halt(name);

@@ -1,8 +1,11 @@
 /** The page of a saved cluster, for tests of what it leads to. */
-import { type ClusterAction, MENU_ACTIONS } from '../../components/actions.ts';
+import { listMenuActions } from '../../components/actions.ts';
 import type { AppServices } from '../../components/services.ts';
+import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
 import { type FakeOptions, fakeServices } from '../terminal/fixtures/services.ts';
 import { drawApp, KEY } from './draw.tsx';
+
+export const MENU_ACTIONS = listMenuActions(CLUSTER_MENU);
 
 interface Options extends Partial<FakeOptions> {
   columns?: number;
@@ -12,7 +15,7 @@ interface Options extends Partial<FakeOptions> {
 }
 
 /** From the first entry of a cluster's menu into another one. */
-export const toEntry = (id: ClusterAction): string[] => [
+export const toEntry = (id: string): string[] => [
   ...Array.from({ length: MENU_ACTIONS.findIndex((each) => each.id === id) }, () => KEY.down),
   KEY.enter,
 ];

@@ -1,6 +1,5 @@
 /** The page of a saved cluster: hand-offs, members, the profile, at every width and by its keys. */
 import { describe, expect, test, vi } from 'vitest';
-import { CLUSTER_ACTIONS } from '../../components/actions.ts';
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import { ClusterScreens } from '../../components/screens/cluster.tsx';
 import { HealthPane } from '../../components/screens/health-pane.tsx';
@@ -70,16 +69,18 @@ test('the cluster screens use only ASCII without Unicode and keep arrow key name
 });
 
 test('a letter does the same on every screen of a cluster', async () => {
-  const actions = CLUSTER_ACTIONS.filter(({ key }) => key !== undefined);
+  const actions = fakeServices({ pace: 1 }).clusterActions.filter(({ key }) => key !== undefined);
   const onAction = vi.fn();
   const common = { services: fakeServices({ pace: 1 }), memory: new HomeMemory(), prompts: new PromptQueue() };
-  const unused = { onMember() {}, onRenew() {}, onOperate() {}, onBack() {} };
+  const unused = { onMember() {}, onOperate() {}, onBack() {} };
   const menu = draw(<ClusterScreens name="homelab" {...{ ...common, ...unused, onAction }} />);
   await menu.press(...actions.map(({ key = '' }) => key));
   expect(onAction.mock.calls.flat()).toEqual(actions.map(({ id }) => id));
   onAction.mockClear();
   const others = actions.filter(({ id }) => id !== 'health' && id !== 'diagnose');
-  const pane = draw(<HealthPane source={livingSource(3)} interval={60_000} onQuit={() => {}} onAction={onAction} />);
+  const pane = draw(
+    <HealthPane source={livingSource(3)} interval={60_000} onQuit={() => {}} actions={actions} onAction={onAction} />,
+  );
   await pane.shows('leader');
   await pane.press(...others.map(({ key = '' }) => key));
   expect(onAction.mock.calls.flat()).toEqual(others.map(({ id }) => id));

@@ -1,10 +1,10 @@
 /** Enter goes on or into the selected thing. Whatever ends, replaces or throws away has a key of its own. */
 import { expect, test, vi } from 'vitest';
-import { BACKUP_ACTIONS, MENU_ACTIONS } from '../../components/actions.ts';
+import { BACKUP_ACTIONS } from '../../components/features/snapshots/actions.ts';
 import type { AppServices } from '../../components/services.ts';
 import { fakeCluster } from '../terminal/fixtures/cluster.ts';
 import { fakeServices } from '../terminal/fixtures/services.ts';
-import { toEntry } from './cluster-page.ts';
+import { MENU_ACTIONS, toEntry } from './cluster-page.ts';
 import { drawApp, KEY } from './draw.tsx';
 
 const PROFILES = [{ name: 'homelab', hosts: 3, topology: 'external' }];

@@ -1,9 +1,9 @@
 /** Where choices and finished runs lead, without drawing a screen. */
 import { describe, expect, test } from 'vitest';
-import { CLUSTER_ACTIONS, type ClusterAction } from '../../components/actions.ts';
 import { type Destination, findStart, followAction, followRun } from '../../components/navigate.ts';
 import type { RunOptions } from '../../components/places.ts';
 import type { RunResult, StartAt } from '../../components/services.ts';
+import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
 import type { WizardDraft } from '../../src/wizard/types.ts';
 
 const DRAFT: WizardDraft = { version: 1, answers: {}, answered: [], typed: {}, current: 'hosts' };
@@ -13,16 +13,16 @@ const endWith = (outcome: RunResult['outcome'], options: RunOptions = {}) =>
 
 describe('a choice on the page of a cluster', () => {
   test('leads from every entry of its menu to something about that cluster', () => {
-    for (const { id } of CLUSTER_ACTIONS)
-      expect(JSON.stringify(followAction(id, 'homelab', false)), id).toContain('"homelab"');
+    for (const { id } of CLUSTER_MENU)
+      expect(JSON.stringify(followAction(CLUSTER_MENU, id, 'homelab', false)), id).toContain('"homelab"');
   });
 
   test('opens the editor where the settings cannot be read, and otherwise their page', () => {
-    expect(followAction('settings', 'homelab', true)).toEqual({
+    expect(followAction(CLUSTER_MENU, 'settings', 'homelab', true)).toEqual({
       to: 'terminal',
       aside: { run: 'edit', name: 'homelab' },
     });
-    expect(followAction('settings', 'homelab', false)).toEqual({
+    expect(followAction(CLUSTER_MENU, 'settings', 'homelab', false)).toEqual({
       to: 'page',
       page: { name: 'homelab', page: 'settings' },
     });
@@ -93,12 +93,11 @@ test.each([
 const name = 'lab';
 const run = (kind: string) => ({ to: 'run', name, options: { operation: { kind } } });
 
-test.each<[ClusterAction, object]>([
+test.each<[string, object]>([
   ['replay', { to: 'run', name }],
   ['snapshot', run('save-snapshot')],
   ['uninstall', run('uninstall')],
   ['defrag', run('defrag')],
-  ['save-daily', run('save-daily')],
   ['drill', run('drill')],
   ['health', { to: 'health', name }],
   ['diagnose', { to: 'doctor', start: { at: 'look', target: { profile: name } } }],
@@ -108,5 +107,5 @@ test.each<[ClusterAction, object]>([
   ['more', { to: 'page', page: { name } }],
   ['backups', { to: 'page', page: { name, page: 'backups' } }],
 ])('the action %s leads to %j', (action, expected) => {
-  expect(followAction(action, name, false)).toEqual(expected);
+  expect(followAction(CLUSTER_MENU, action, name, false)).toEqual(expected);
 });

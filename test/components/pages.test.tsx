@@ -1,12 +1,11 @@
 /** Every page of a saved cluster, and what each of its keys leads to. After a change: npx vitest run test/components/pages.test.tsx -u */
 import { beforeAll, expect, test, vi } from 'vitest';
-import { type ClusterAction, MENU_ACTIONS } from '../../components/actions.ts';
 import { NOW } from '../terminal/fixtures/cluster.ts';
-import { openCluster, toEntry } from './cluster-page.ts';
+import { MENU_ACTIONS, openCluster, toEntry } from './cluster-page.ts';
 import { type Drawing, KEY, readFrame } from './draw.tsx';
 
 /** They lead to a cluster's changing health, and out of the app. */
-const ELSEWHERE: readonly ClusterAction[] = ['health', 'shell'];
+const ELSEWHERE = ['health', 'shell'];
 const HOME = '\x1b[H';
 const PRESSED: Readonly<Record<string, string>> = { '⏎': KEY.enter, tab: KEY.tab, space: ' ' };
 const IGNORED = ['?', 'esc', '↑↓', '←→', 'PgDn', 'q', 'y', '^C'];

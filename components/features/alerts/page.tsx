@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import type { NotifyWay } from '../../../src/profile/notify-services.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
+import type { OperationPageProps } from '../../feature.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, line, paragraph } from '../../lines.ts';
@@ -11,7 +12,6 @@ import { MenuScreen } from '../../screens/menu-screen.tsx';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { useLoaded } from '../../use-loaded.ts';
 import { useForm } from '../../widgets/form.ts';
-import type { OperationPageProps } from '../snapshots/restore-page.tsx';
 import { findWrongField, listWays, type Way } from './services.ts';
 
 export function NotifyPage(props: OperationPageProps): ReactNode {

@@ -9,8 +9,17 @@ import { formatHost, formatLogin } from '../../../src/wizard/hosts.ts';
 import { Frame } from '../../frame.tsx';
 import { LEVEL, useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, line, notice, paragraph } from '../../lines.ts';
-import type { MemberEdit } from '../../operations.ts';
 import { useTextInput } from '../../widgets/text-input.ts';
+
+/** A change of a cluster's members, as `member` takes it. */
+export interface MemberEdit {
+  verb: 'add' | 'remove' | 'replace' | 'update';
+  name: string;
+  /** Also as user@address:port. */
+  address?: string;
+  dnsName?: string;
+  newName?: string;
+}
 
 export interface MemberFormProps {
   profile: Profile;

@@ -6,11 +6,11 @@ import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, line, notice, paragraph, spinner } from '../../lines.ts';
-import type { MemberEdit } from '../../operations.ts';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
 import { useSelect } from '../../widgets/select.ts';
+import type { MemberEdit } from './form.tsx';
 import { MemberForm } from './form.tsx';
 import { renderMemberTable, sampleHealth } from './table.ts';
 

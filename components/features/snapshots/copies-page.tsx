@@ -1,11 +1,11 @@
 /** Asks where the hosts copy their snapshots to, out of the house. */
 import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
+import type { OperationPageProps } from '../../feature.ts';
 import { bold, dim, line } from '../../lines.ts';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { ProposalScreen } from '../../screens/proposal-screen.tsx';
 import { useLoaded } from '../../use-loaded.ts';
-import type { OperationPageProps } from './restore-page.tsx';
 
 export function CopiesPage({ name, services, message, last, onOperate, onBack }: OperationPageProps): ReactNode {
   const { value: saved, error } = useLoaded(() => services.loadProfile(name));

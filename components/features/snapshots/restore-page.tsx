@@ -2,20 +2,12 @@
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
+import type { OperationPageProps } from '../../feature.ts';
 import { bold, dim, line } from '../../lines.ts';
-import type { Operation } from '../../operations.ts';
 import { LoadingScreen } from '../../screens/message-screens.tsx';
 import { ProposalScreen, type ProposalScreenProps } from '../../screens/proposal-screen.tsx';
-import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
 import { KeysPage } from './keys-page.tsx';
-
-export interface OperationPageProps extends ClusterPageProps {
-  message?: string | undefined;
-  /** Started from here before. */
-  last?: Operation | undefined;
-  onOperate(operation: Operation): void;
-}
 
 export function RestorePage({
   name,

@@ -2,12 +2,12 @@
 
 import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
+import type { OperationPageProps } from '../../feature.ts';
 import { bold, dim, line } from '../../lines.ts';
 import { MenuScreen } from '../../screens/menu-screen.tsx';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import { ProposalScreen } from '../../screens/proposal-screen.tsx';
 import { useLoaded } from '../../use-loaded.ts';
-import type { OperationPageProps } from '../snapshots/restore-page.tsx';
 
 const ABOUT = t`The data is saved into a snapshot first. Then one member after another restarts with the other release, the leader last; the others go on meanwhile. Nothing is changed before you have seen the plan.`;
 

@@ -3,7 +3,6 @@
 import type { DoctorJob, DoctorReport, DoctorServices } from '../../../components/doctor-services.ts';
 import { t } from '../../base/language.ts';
 import type { RememberedSecrets } from '../../ca/remembered-secrets.ts';
-import type { Remediation } from '../../doctor/fix/remediation.ts';
 import type { EndpointsTarget } from '../../doctor/suggest-commands.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Inspection } from '../doctor/diagnosis.ts';
@@ -14,13 +13,6 @@ import type { AppCluster } from '../try/start.ts';
 const TIMEOUT_SECONDS = 60;
 /** Characters of a paste that are searched for the address of a saved cluster. */
 const MAX_SEARCHED = 100_000;
-
-/** Actions that fix the report's findings outside the cluster's own files. */
-export async function getRemediation({ inspection }: DoctorReport): Promise<Remediation | undefined> {
-  if (inspection === undefined) return undefined;
-  const { buildRemediation } = await import('../../doctor/fix/remediation.ts');
-  return buildRemediation(inspection.evidence, inspection.diagnosis);
-}
 
 /** @param tried returns the running embedded cluster, if any */
 export function createDoctorServices(

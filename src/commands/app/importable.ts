@@ -1,6 +1,5 @@
 /** Lists hosts that this computer knows, which the wizard offers for selection. */
 
-import { lookup } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { userInfo } from 'node:os';
@@ -10,6 +9,7 @@ import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { listPlainNames, parseKnownHosts } from '../../hosts/known-hosts.ts';
+import { resolveAddresses } from '../../hosts/resolve.ts';
 import { Slots } from '../../hosts/slots.ts';
 import { listHostAliases } from '../../hosts/ssh-config-file.ts';
 import { resolveTarget } from '../../hosts/ssh-target.ts';
@@ -21,23 +21,8 @@ import { listNearbyHosts } from './nearby-hosts.ts';
 /** Keeps the list usable. Each alias runs ssh once. */
 const MAX_ALIASES = 200;
 const PARALLEL_ALIASES = 8;
-/** A resolver may take 30 seconds to report a failure. */
-const LOOKUP_TIMEOUT_MS = 4_000;
 /** Code hosting services, which are in most known_hosts files. */
 const CODE_HOSTS = /(^|\.)(github|gitlab|bitbucket|codeberg|azure)\./i;
-
-/** Resolves a name on this machine. Empty on failure or timeout; never rejects. */
-export async function resolveAddresses(name: string): Promise<string[]> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<string[]>((resolve) => {
-    timer = setTimeout(() => resolve([]), LOOKUP_TIMEOUT_MS);
-  });
-  const asked = lookup(name, { all: true }).then(
-    (found) => [...new Set(found.map(({ address }) => address))],
-    () => [], // unknown name or no resolver
-  );
-  return Promise.race([asked, late]).finally(() => clearTimeout(timer));
-}
 
 /** Never rejects: files that cannot be read are reported as warnings. */
 export async function listImportableHosts(

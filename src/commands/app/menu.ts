@@ -1,6 +1,6 @@
 /** The app as numbered menus. They offer what its screens do, and run the same functions as the commands. */
 
-import { BACKUP_ACTIONS, CLUSTER_ACTIONS, HOME_ACTIONS, type HomeAction } from '../../../components/actions.ts';
+import { HOME_ACTIONS, type HomeAction } from '../../../components/actions.ts';
 import { describeCluster, formatState, type SavedCluster } from '../../../components/screens/home-lines.ts';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -8,26 +8,18 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { type MenuEntry, runHealthPrompt, runMenu } from '../../frontends/plain/menu.ts';
 import { createPrompter } from '../../frontends/plain/prompter.ts';
 import { formatDraftName } from '../../frontends/plain/wizard.ts';
-import { describeDeletion } from '../../wizard/profile-text.ts';
+import type { MenuTools, MenuWork } from '../../runner/feature.ts';
 import { buildDiagnosisEntry, listDoctorEntries } from '../doctor/menu.ts';
-import {
-  copyWithPrompts,
-  listCertificateEntries,
-  listHandoffEntries,
-  listProfileEntries,
-  notifyWithPrompts,
-  restoreKeysWithPrompts,
-  restoreWithPrompts,
-  showMembers,
-  upgradeWithPrompts,
-} from './cluster-menu.ts';
-import { createAppServices, type MenuTools } from './services.ts';
+import { CLUSTER_MENU } from './cluster-menu.ts';
+import { createAppServices, type DisposableServices } from './services.ts';
 
-type Work = Pick<MenuEntry, 'run' | 'menu'>;
+interface AppTools extends MenuTools {
+  services: DisposableServices;
+}
 
 /** The app as a plain-text menu, which also reports failures. @returns false if the input ended before a choice */
 export async function openMenu(io: CommandIo): Promise<boolean> {
-  const tools: MenuTools = { io, services: createAppServices(io), prompter: createPrompter(io) };
+  const tools: AppTools = { io, services: createAppServices(io), prompter: createPrompter(io) };
   try {
     tools.prompter.print(t`etcd-wizard ${io.version}: TLS-secured etcd on your own hosts`);
     return await runMenu(tools.prompter, { title: t`What next?`, entries: () => listHomeEntries(tools) });
@@ -37,7 +29,7 @@ export async function openMenu(io: CommandIo): Promise<boolean> {
   }
 }
 
-async function listHomeEntries(tools: MenuTools): Promise<MenuEntry[]> {
+async function listHomeEntries(tools: AppTools): Promise<MenuEntry[]> {
   const { io, services, prompter } = tools;
   const saved = await services.listProfiles();
   if (saved.length > 0) prompter.print('', t`Checking the saved clusters…`);
@@ -48,7 +40,7 @@ async function listHomeEntries(tools: MenuTools): Promise<MenuEntry[]> {
     ),
   );
   const draft = await services.loadDraft();
-  const works: Record<HomeAction, Work> = {
+  const works: Record<HomeAction, MenuWork> = {
     new: { run: async () => (await import('../new/plain.ts')).runPlainWizard(io, {}) },
     try: { run: () => runEmbeddedCluster(tools) },
     troubleshoot: { menu: { title: t`Troubleshoot`, entries: () => listDoctorEntries(tools) } },
@@ -94,53 +86,22 @@ function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): 
   const { io, services, prompter } = tools;
   const diagnosis = buildDiagnosisEntry(tools, name);
   const print = (line: string) => io.out(line);
-  const works: Record<(typeof CLUSTER_ACTIONS)[number]['id'], Work> = {
+  const appWork = {
     health: { run: async () => runHealthPrompt(prompter, await services.openHealth(name), print, diagnosis) },
-    replay: { run: async () => (await import('../../features/operations.ts')).runOperation(io, 'replay', name, {}) },
     diagnose: diagnosis,
-    certificates: { menu: { title: t`Certificates of ${name}`, entries: () => listCertificateEntries(tools, name) } },
-    handoffs: { menu: { title: t`Settings for what uses ${name}`, entries: () => listHandoffEntries(tools, name) } },
-    members: { run: () => showMembers(tools, name) },
-    profile: { menu: { title: t`Profile ${name}`, entries: () => listProfileEntries(tools, name) } },
-    ...buildBackupWorks(tools, name),
-    upgrade: { run: () => upgradeWithPrompts(tools, name) },
-    uninstall: {
-      run: async () => (await import('../../features/operations.ts')).runOperation(io, 'uninstall', name, {}),
-    },
-    defrag: { run: async () => (await import('../../features/defrag/run.ts')).runDefrag(io, name, {}) },
     clone: { run: () => cloneProfile(tools, name) },
-    settings: { run: async () => (await import('../../features/profile/edit.ts')).editProfile(io, name) },
-    backups: { menu: { title: t`Backups of ${name}`, entries: () => listBackupEntries(tools, name) } },
-    shell: { run: async () => (await import('../../features/shell/run.ts')).openShell(io, name, {}) },
-    drill: { run: async () => (await import('../../features/operations.ts')).runOperation(io, 'drill', name, {}) },
-    notify: { run: () => notifyWithPrompts(tools, name) },
-    delete: { run: () => removeProfile(tools, name) },
   };
   const isOffered = (id: string) => problem === undefined || id === 'delete' || id === 'settings';
-  const entries = CLUSTER_ACTIONS.filter(({ id }) => isOffered(id)).map(
-    ({ id, title, formerTitle, detail }): MenuEntry => ({ label: title, name: formerTitle, detail, ...works[id] }),
-  );
+  const entries = CLUSTER_MENU.filter(({ id }) => isOffered(id)).map((item): MenuEntry => {
+    const shown = { label: item.title, detail: item.detail };
+    return 'plain' in item
+      ? { ...shown, name: item.formerTitle, ...item.plain(tools, name) }
+      : { ...shown, ...appWork[item.id] };
+  });
   if (problem === undefined) return entries;
   prompter.printText(problem);
   const check = async () => (await import('../../features/profile/run.ts')).validateProfile(io, name);
   return [{ label: t`Check`, detail: t`lists every error in it`, run: check }, ...entries];
-}
-
-const buildBackupWorks = (tools: MenuTools, name: string): Record<'snapshot' | 'restore', Work> => ({
-  snapshot: { run: async () => (await import('../../features/snapshots/save.ts')).saveToFile(tools.io, name, {}) },
-  restore: { run: () => restoreWithPrompts(tools, name) },
-});
-
-function listBackupEntries(tools: MenuTools, name: string): MenuEntry[] {
-  const works: Record<(typeof BACKUP_ACTIONS)[number]['id'], Work> = {
-    'save-daily': {
-      run: async () => (await import('../../features/snapshots/schedule.ts')).scheduleSnapshots(tools.io, name, {}),
-    },
-    copies: { run: () => copyWithPrompts(tools, name) },
-    ...buildBackupWorks(tools, name),
-    'restore-keys': { run: () => restoreKeysWithPrompts(tools, name) },
-  };
-  return BACKUP_ACTIONS.map(({ id, title, detail }) => ({ label: title, detail, ...works[id] }));
 }
 
 async function cloneProfile({ io, services, prompter }: MenuTools, name: string): Promise<void> {
@@ -162,17 +123,7 @@ async function cloneProfile({ io, services, prompter }: MenuTools, name: string)
   await (await import('../new/plain.ts')).runPlainWizard(io, {}, draft);
 }
 
-async function removeProfile({ services, prompter }: MenuTools, name: string): Promise<void> {
-  const { what, question } = describeDeletion(name);
-  prompter.printText(what);
-  prompter.print(
-    (await prompter.confirm(question, false))
-      ? t`Deleted ${cleanLine(await services.deleteProfile(name))}`
-      : t`Nothing was changed.`,
-  );
-}
-
-async function runEmbeddedCluster({ io, services, prompter }: MenuTools): Promise<void> {
+async function runEmbeddedCluster({ io, services, prompter }: AppTools): Promise<void> {
   const { createEventPrinter } = await import('../../frontends/event-printer.ts');
   const source = await services.startEmbedded(3, createEventPrinter(io), io.signal);
   try {

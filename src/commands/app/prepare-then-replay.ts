@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
+import { replayOperation } from '../../features/replay/operations.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter } from '../../frontends/plain/prompter.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
@@ -33,8 +34,7 @@ export async function prepareThenReplay(io: CommandIo, name: string, access: Acc
   const credentials = `./${name}-vault-credentials.env`;
   // "vault prepare" has just printed the next steps.
   if (!(await prompter.confirm(t`Check the hosts and show the plan now?`, true))) return EXIT.ok;
-  const { runOperation } = await import('../../features/operations.ts');
-  return runOperation(io, 'replay', name, {
+  return replayOperation.run(io, name, {
     ...access,
     ...(existsSync(credentials) && { vaultCredentials: credentials }),
   });

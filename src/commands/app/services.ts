@@ -1,31 +1,29 @@
 /** {@link AppServices}, using the same code as the commands. Large modules are loaded on first use. */
 
 import { resolve } from 'node:path';
-import type { AppServices, AuthorityProbe, HostProbe, RunResult } from '../../../components/services.ts';
-import { asWizardError, type WizardError } from '../../base/errors.ts';
+import type { AppServices, RunResult } from '../../../components/services.ts';
+import { asWizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
+import { createCertificateServices } from '../../features/certs/services.ts';
+import { getFix } from '../../features/replay/requested-fix.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import type { Prompter } from '../../frontends/plain/prompter.ts';
 import type { Emit } from '../../plan/events.ts';
+import { createWizardLookups } from '../../runner/wizard-lookups.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
 import { expandHome } from '../../state/paths.ts';
 import type { WizardDraft } from '../../wizard/types.ts';
 import type { AppCluster } from '../try/start.ts';
+import { CLUSTER_MENU } from './cluster-menu.ts';
 import { createDoctorServices } from './doctor-services.ts';
+import { checkOperation, operate } from './operate.ts';
+import { createProbeServices } from './probe-services.ts';
 
 export interface DisposableServices extends AppServices {
   /** Members of `try` are being stopped. */
   isStopping(): boolean;
   /** Waits until `try` has stopped and the draft is saved. @throws if a member could not be stopped */
   waitForCleanup(): Promise<void>;
-}
-
-/** What the plain-text menus work with. */
-export interface MenuTools {
-  io: CommandIo;
-  services: DisposableServices;
-  prompter: Prompter;
 }
 
 /** Call `waitForCleanup` after the app has closed. */
@@ -39,6 +37,10 @@ export function createAppServices(io: CommandIo): DisposableServices {
   let tried: AppCluster | undefined;
   const store = async () => new (await import('../../profile/store.ts')).ProfileStore(io.paths.config);
   return {
+    ...createWizardLookups(io),
+    ...createProbeServices(io, remembered),
+    ...createCertificateServices(io),
+    clusterActions: CLUSTER_MENU,
     isStopping: () => stopping > 0,
     waitForCleanup: async () => void (await Promise.all([...windingDown, kept])),
     version: io.version,
@@ -50,41 +52,12 @@ export function createAppServices(io: CommandIo): DisposableServices {
       await confirmTyped(io, profile);
       return path;
     },
-    async loadWizardContext() {
-      const { findLocalCa } = await import('../../runner/find-ca.ts');
-      const [saved, caHere] = await Promise.all([(await store()).list(), findLocalCa()]);
-      return {
-        takenNames: saved.map(({ name }) => name),
-        caHere,
-        vaultAddress: io.environment.VAULT_ADDR,
-      };
-    },
-    async inspectCa(file) {
-      const { inspectCaFile } = await import('../../runner/find-ca.ts');
-      return inspectCaFile(io, file);
-    },
-    checkDownload: async (version) =>
-      (await import('../../engine/archive/newest-release.ts')).checkDownload(version, io),
     doctor: createDoctorServices(io, remembered, () => tried),
     loadDraft: async () => (await drafts()).load(),
     saveDraft: (draft) => {
       kept = keepDraft(draft);
       return kept;
     },
-    listCertificates: async (name, look) =>
-      (await import('../../features/certs/certificate-facts.ts')).listCertificates(io, name, look),
-    async exportClient(name, client, folder, replace) {
-      const { writeBundle } = await import('../../features/certs/run.ts');
-      return writeBundle(io, name, { client, out: expandHome(folder), force: replace });
-    },
-    saveReminder: async (name, file, replace, rows) =>
-      (await import('../../features/certs/certificate-facts.ts')).saveReminder(
-        io,
-        name,
-        expandHome(file),
-        replace,
-        rows,
-      ),
     async renderHandoff(name, kind, format, check) {
       const { renderForApp } = await import('../../features/handoff/run.ts');
       return renderForApp(io, kind, name, { format, check });
@@ -118,62 +91,16 @@ export function createAppServices(io: CommandIo): DisposableServices {
       const { listImportableHosts } = await import('./importable.ts');
       return listImportableHosts(io);
     },
-    readHostFile: async (path) =>
-      (await import('../../runner/host-file.ts')).readHostFile(path, io.environment.HOME || undefined),
-    async resolveNames(names) {
-      const { resolveAddresses } = await import('./importable.ts');
-      const found = names.map(async (name) => [name.toLowerCase(), await resolveAddresses(name)] as const);
-      return Object.fromEntries(await Promise.all(found));
-    },
-    async probeHost(host, interaction, signal, onLost): Promise<HostProbe> {
-      try {
-        const { probeHost } = await import('./probe-host.ts');
-        return await probeHost(io, host, interaction, signal, onLost && (() => onLost(CONNECTION_LOST)));
-      } catch (thrown) {
-        return toFailedProbe(asWizardError(thrown));
-      }
-    },
-    async probeAuthority(profile, interaction, signal): Promise<AuthorityProbe> {
-      try {
-        const [{ probeAuthority }, { acceptTypedAddress }] = await Promise.all([
-          import('../../runner/probe-authority.ts'),
-          import('./typed-address.ts'),
-        ]);
-        const person = acceptTypedAddress(remembered.wrap(interaction), profile);
-        const found = await probeAuthority(io, profile, person, signal);
-        if (found.lines.some(({ state }) => state === 'failed')) remembered.forget();
-        return found;
-      } catch (thrown) {
-        remembered.forget();
-        const { message, why, next } = asWizardError(thrown);
-        return { lines: [{ state: 'failed', text: [message, why].filter(Boolean).join(' '), next: [...next] }] };
-      }
-    },
     installLoginKey: async (hosts, interaction) =>
       (await import('./login-key.ts')).installLoginKey(io, hosts, interaction),
-    setUpTimer: async (name) => (await import('../../features/certs/timer.ts')).setUpChosenTimer(io, name),
-    async removeTimer(name) {
-      const { describeRemoval, removeTimer } = await import('../../features/certs/timer.ts');
-      return [describeRemoval(await removeTimer(io, name), name)];
-    },
-    async importCertificates(name, files) {
-      const [{ importCertificates }, { splitPaths }] = await Promise.all([
-        import('../../features/certs/requests.ts'),
-        import('../../features/adopt/adoption.ts'),
-      ]);
-      const paths = splitPaths(files).map((path) => expandHome(path, io.environment.HOME));
-      // The page shows what is still missing.
-      await importCertificates({ ...io, out: () => {} }, name, paths);
-    },
     operate: (name, operation, run) =>
-      runToOutcome(run.emit, async () => {
-        const { operate } = await import('./operate.ts');
-        return operate(io, name, operation, { ...run, interaction: remembered.wrap(run.interaction) });
-      }),
+      runToOutcome(run.emit, () =>
+        operate(io, name, operation, { ...run, interaction: remembered.wrap(run.interaction) }),
+      ),
     listSnapshots: async (name) => (await import('../../features/snapshots/proposals.ts')).listSnapshots(io, name),
     openSnapshot: async (name, file) =>
       (await import('../../features/snapshots/proposals.ts')).openSnapshot(io, name, file),
-    checkOperation: async (name, operation) => (await import('./operate.ts')).checkOperation(io, name, operation),
+    checkOperation: (name, operation) => checkOperation(io, name, operation),
     listUpgrades: async (name) => (await import('../../features/upgrade/releases.ts')).listUpgrades(io, name),
     async readRunningCluster({ hosts, caKey }, interaction, onReading, signal) {
       const { readRunningCluster, splitLogins, splitPaths } = await import('../../features/adopt/adoption.ts');
@@ -188,7 +115,6 @@ export function createAppServices(io: CommandIo): DisposableServices {
     fixEmbedded: (operation, run) =>
       runToOutcome(run.emit, async () => {
         if (tried === undefined) throw new Error(t`nothing of try runs any more`);
-        const { getFix } = await import('./operate.ts');
         const end = await tried.converge(run, await getFix(operation));
         await tried.reopen();
         return end;
@@ -251,19 +177,3 @@ function createLatestWriter<T>(write: (value: T) => Promise<void>): (value: T) =
     return writing;
   };
 }
-
-const CONNECTION_LOST: HostProbe = {
-  state: 'failed',
-  what: t`it was there, and is gone now`,
-  why: t`The connection ended: the host is unplugged or switched off, or the network is down. You can carry on meanwhile.`,
-  next: [],
-};
-
-/** Leaves out the host's name and address, which are shown next to it. */
-const toFailedProbe = ({ code, message, why, next, step }: WizardError): HostProbe => ({
-  state: 'failed',
-  what: step === 'connecting' ? t`cannot connect` : message,
-  why,
-  next: [...next],
-  refusesLogin: code === 'authentication',
-});

@@ -1,11 +1,11 @@
 /** `doctor` on the command line. */
-import { type CliCommand, PROFILE, parseSeconds } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import type { DoctorOptions } from './options.ts';
 
 export const addDoctorCommand = (program: CliCommand): CliCommand =>
   program
     .command('doctor')
-    .argument('[profile]', PROFILE[1])
+    .profileArgument('[profile]')
     .description(
       'find out why TLS fails or etcd does not start: cause, evidence and fix (exit code 0: nothing found, 5: findings)',
     )
@@ -25,7 +25,7 @@ export const addDoctorCommand = (program: CliCommand): CliCommand =>
     .option('--watch', 'follow the members’ logs while you run your client: says who was rejected and why')
     .option('--fix', 'fix the findings: shows the plan first, and checks again afterwards')
     .option('--bundle <file>', 'write the findings to a .tgz for support, without keys, passwords or tokens')
-    .option('--timeout <seconds>', 'how long to check at most', parseSeconds(1), 60)
+    .secondsOption('--timeout <seconds>', 'how long to check at most', 1, 60)
     .examples(
       'etcd-wizard doctor homelab',
       'etcd-wizard doctor homelab --fix',

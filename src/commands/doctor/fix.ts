@@ -8,7 +8,7 @@ import { chooseFix, type FixChoice, type FixRun, hasMemberList, requireHosts } f
 import { buildRemediation } from '../../doctor/fix/remediation.ts';
 import { withReleasedIds } from '../../doctor/released-ids.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
-import { performOperation } from '../../features/operations.ts';
+import { replayOperation } from '../../features/replay/operations.ts';
 import type { Fix } from '../../features/replay/repair.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -52,7 +52,7 @@ export async function fixProfile(
   const patient: FixTarget = {
     isSaved: true,
     inspect: (before) => inspectProfile(io, loaded, { ...look, before }),
-    run: (fix) => performOperation(io, 'replay', name, { ...options, ...fix }),
+    run: (fix) => replayOperation.perform(io, name, { ...options, ...fix }),
   };
   return fixAndReport(io, patient, (diagnosis) => fillProfileName(diagnosis, name));
 }

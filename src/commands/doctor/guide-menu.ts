@@ -5,7 +5,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import type { Menu, MenuEntry } from '../../frontends/plain/menu.ts';
-import type { MenuTools } from '../app/services.ts';
+import type { MenuTools } from '../../runner/feature.ts';
 import { createInspectOptions } from './inspect-options.ts';
 
 /** Steps that wait for a choice. */

@@ -14,6 +14,7 @@ import { parseEndpoints } from '../../health/target.ts';
 import type { ConnectHost, ConnectOptions } from '../../hosts/connect.ts';
 import { createLocalTransport } from '../../hosts/local.ts';
 import { whileHostsAnswer } from '../../hosts/prepare.ts';
+import { resolveAddresses } from '../../hosts/resolve.ts';
 import { parseHop } from '../../hosts/ssh-target.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
@@ -23,7 +24,6 @@ import type { LoadedProfile } from '../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { findRunningMembers, type RunningMember } from '../../sandbox/running.ts';
 import { ClusterState } from '../../state/cluster.ts';
-import { resolveAddresses } from '../app/importable.ts';
 import type { Inspection } from './diagnosis.ts';
 import type { EndpointOptions } from './options.ts';
 

@@ -1,7 +1,7 @@
 /** Gives a program a client certificate of its own, which can be revoked without locking anyone else out. */
 import type { DoctorJob } from '../../../components/doctor-services.ts';
 import { t } from '../../base/language.ts';
-import { buildRequest } from '../../features/operations.ts';
+import { settingsOperation } from '../../features/replay/operations.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { formatPlan } from '../../plan/render.ts';
@@ -37,7 +37,7 @@ export async function issueClient(
     ...job.interaction,
     acceptPlan: (plan) => job.confirm(formatPlan(plan), t`Add the client "${commonName}" to ${profile.name}?`),
   };
-  const request = await buildRequest(io, 'settings', profile.name, { apply });
+  const request = await settingsOperation.build(io, profile.name, { apply });
   const run = { interaction, signal: job.signal, emit: () => undefined };
   return (await startRequest(io, request, access, run)).outcome !== 'declined';
 }

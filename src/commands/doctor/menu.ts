@@ -11,7 +11,8 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { isInputEnded } from '../../frontends/plain/lines.ts';
 import { type Menu, type MenuEntry, runMenu } from '../../frontends/plain/menu.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
-import { createAppServices, type MenuTools } from '../app/services.ts';
+import type { MenuTools } from '../../runner/feature.ts';
+import { createAppServices } from '../app/services.ts';
 import { advance, buildEvidenceEntry, buildGuideEntry, buildGuideMenu, createJob, printReport } from './guide-menu.ts';
 
 /** `doctor` without a target. @returns false if the input ended before a choice */

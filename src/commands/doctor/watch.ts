@@ -16,9 +16,9 @@ import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { listClientHosts } from '../../handoff/places.ts';
+import { resolveAddresses } from '../../hosts/resolve.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { Profile } from '../../profile/schema.ts';
-import { resolveAddresses } from '../app/importable.ts';
 import {
   formatLogin,
   type InspectOptions,

@@ -1,6 +1,6 @@
 /** The command line of `new`: a flag for each question of the table. */
 
-import { createAnswerOption } from '../../runner/answer-options.ts';
+import { addAnswerOption } from '../../runner/answer-options.ts';
 import type { CliCommand } from '../../runner/cli-command.ts';
 import { ANSWERABLE_QUESTIONS } from '../../wizard/preset-answers.ts';
 import type { NewOptions } from './answers.ts';
@@ -21,7 +21,7 @@ export function addNewCommand(program: CliCommand): void {
     .optionsGroup(
       'Answers, one flag each; what is missing is asked for (in a file, write vaultAddress for --vault-address):',
     );
-  for (const question of ANSWERABLE_QUESTIONS) command.addOption(createAnswerOption(question));
+  for (const question of ANSWERABLE_QUESTIONS) addAnswerOption(command, question);
   command
     .optionsGroup('Access to the hosts:')
     .accessOptions()

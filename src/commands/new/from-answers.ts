@@ -4,8 +4,8 @@ import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
-import { runOperation } from '../../features/operations.ts';
 import { reportSaved } from '../../features/profile/run.ts';
+import { replayOperation } from '../../features/replay/operations.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { canUseInk } from '../../frontends/run.ts';
@@ -45,7 +45,7 @@ export async function createFromAnswers(given: CommandIo, options: NewOptions): 
   if (io.flags.json) io.out(formatJsonLine({ type: 'saved', name: profile.name, path }));
   else io.err(t`Saved as ${path}`);
   if (needsVaultSetup(answers)) throw createVaultSetupError(profile.name);
-  const code = await runOperation(io, 'replay', profile.name, options);
+  const code = await replayOperation.run(io, profile.name, options);
   if (answers.certificates === 'renewed') await setUpTimer(io, profile.name, options);
   return code;
 }

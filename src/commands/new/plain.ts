@@ -7,7 +7,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
-import { performOperation } from '../../features/operations.ts';
+import { replayOperation } from '../../features/replay/operations.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
 import { plainWizard } from '../../frontends/plain/wizard.ts';
@@ -99,7 +99,7 @@ async function replayUntilDone(
   for (let mayChange = true; ; ) {
     let code: number = EXIT.ok;
     try {
-      const { outcome } = await performOperation(io, 'replay', name, access);
+      const { outcome } = await replayOperation.perform(io, name, access);
       if (outcome !== 'declined') {
         if (certificates === 'renewed') await setUpTimer(io, name, access);
         return code;

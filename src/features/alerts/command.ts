@@ -1,13 +1,14 @@
 /** The command line of `notify`. */
 
-import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
+import { alertsOperation } from './operations.ts';
 import type { NotifyOptions } from './run.ts';
 
 export function addNotifyCommand(program: CliCommand): void {
   program
     .command('notify')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('have the hosts watch each other, and write to you when the cluster needs help')
     .examples(
       'etcd-wizard notify homelab --to ntfy:https://ntfy.sh/TOPIC',
@@ -24,9 +25,7 @@ export function addNotifyCommand(program: CliCommand): void {
       'file with the password, token or address of the webhook, - for standard input; default: it is asked for',
     )
     .option('--off', 'end it')
-    .option('--dry-run', 'show the plan and stop')
+    .dryRunOption()
     .accessOptions()
-    .runs(async (io, profile: string, options: NotifyOptions & AccessOptions) =>
-      (await import('../operations.ts')).runOperation(io, 'notify', profile, options),
-    );
+    .runs((io, profile: string, options: NotifyOptions & AccessOptions) => alertsOperation.run(io, profile, options));
 }

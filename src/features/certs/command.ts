@@ -1,9 +1,10 @@
 /** The command line of `certs`. */
-import { Option } from 'commander';
-import { createAnswerOption } from '../../runner/answer-options.ts';
-import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+
+import { addAnswerOption } from '../../runner/answer-options.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { CA_QUESTIONS } from '../../wizard/preset-answers.ts';
+import { revokeOperation } from './operations.ts';
 import type { RevokeOptions } from './revoke/run.ts';
 import type { RotateOptions } from './rotate.ts';
 import type { ExportOptions, RenewOptions } from './run.ts';
@@ -21,7 +22,7 @@ export function addCertsCommands(program: CliCommand): void {
     .examples('etcd-wizard certs list homelab', 'etcd-wizard certs renew homelab --yes', exportExample);
   certs
     .command('list')
-    .argument(...PROFILE)
+    .profileArgument()
     .description(
       'show how long each certificate lasts (exit code 0: fine, 2: some are due, 1: expired or missing, 6: a host could not be read)',
     )
@@ -34,11 +35,11 @@ export function addCertsCommands(program: CliCommand): void {
     );
   certs
     .command('renew')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('replace certificates past two thirds of their lifetime, one member at a time')
     .accessOptions()
     .option('--all', 'replace all of them, new ones too')
-    .option('--dry-run', 'show the plan and stop')
+    .dryRunOption()
     .option('--due', 'for cron and timers: never prompts, and prints nothing if none is due')
     .option('--timer', 'have this computer renew them by itself; shows what it sets up, and asks')
     .option('--remove', 'with --timer: remove that again')
@@ -49,13 +50,13 @@ export function addCertsCommands(program: CliCommand): void {
     );
   certs
     .command('requests')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('list open CSRs and returned certificates')
     .examples('etcd-wizard certs requests homelab')
     .runs(async (io, profile: string) => (await import('./requests.ts')).showRequests(io, profile));
   certs
     .command('import')
-    .argument(...PROFILE)
+    .profileArgument()
     .argument('<file...>', 'signed certificates: PEM, DER or PKCS#7, in any order')
     .description('import certificates from an external CA; "replay" then installs them')
     .examples('etcd-wizard certs import homelab ~/Downloads/*.cer')
@@ -64,7 +65,7 @@ export function addCertsCommands(program: CliCommand): void {
     );
   certs
     .command('export')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('write a client’s files: ca.pem, NAME.pem and NAME-key.pem')
     .requiredOption('--client <name>', 'name of the client in the profile, such as root')
     .requiredOption('--out <folder>', 'folder to write to')
@@ -77,7 +78,7 @@ export function addCertsCommands(program: CliCommand): void {
     );
   certs
     .command('revoke')
-    .argument(...PROFILE)
+    .profileArgument()
     .argument('<client>', 'name of the client, such as root')
     .description(
       'have all members refuse every certificate that a client has had, as after the loss of a laptop; the client gets a new one',
@@ -85,10 +86,10 @@ export function addCertsCommands(program: CliCommand): void {
     .accessOptions()
     .option('--certificate <file...>', 'also this certificate, which was not made on this computer')
     .option('--remove', 'take the client out of the profile: no new certificate')
-    .option('--dry-run', 'show the plan and stop')
+    .dryRunOption()
     .examples('etcd-wizard certs revoke homelab root', 'etcd-wizard certs revoke homelab laptop --remove')
-    .runs(async (io, profile: string, client: string, options: AccessOptions & RevokeOptions) =>
-      (await import('../operations.ts')).runOperation(io, 'revoke', profile, { ...options, client }),
+    .runs((io, profile: string, client: string, options: AccessOptions & RevokeOptions) =>
+      revokeOperation.run(io, profile, { ...options, client }),
     );
   addRotateCommand(certs);
 }
@@ -96,16 +97,14 @@ export function addCertsCommands(program: CliCommand): void {
 function addRotateCommand(certs: CliCommand): void {
   const command = certs
     .command('rotate-ca')
-    .argument(...PROFILE)
+    .profileArgument()
     .description(
       'replace the CA in three phases while members and clients keep working; run it again for the next phase',
     )
     .addOption(
-      new Option('--to <source>', 'where the new CA comes from; default: as the profile says').choices([
-        'self-signed',
-        'existing',
-        'vault',
-      ]),
+      certs
+        .createOption('--to <source>', 'where the new CA comes from; default: as the profile says')
+        .choices(['self-signed', 'existing', 'vault']),
     )
     .option('--all-phases', 'go to the end at once; clients in other hands are refused until they have new files')
     .option('--stolen', 'someone else has the old CA’s key: replace it at once, with a pause of the whole cluster')
@@ -118,7 +117,7 @@ function addRotateCommand(certs: CliCommand): void {
     )
     .optionsGroup('The new CA, where --to names one; what is missing is asked for:');
   const questions = CA_QUESTIONS.filter(({ id }) => id !== 'caSource');
-  for (const question of questions) command.addOption(createAnswerOption(question));
+  for (const question of questions) addAnswerOption(command, question);
   command
     .optionsGroup('Access to the hosts:')
     .accessOptions()

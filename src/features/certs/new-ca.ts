@@ -3,11 +3,11 @@
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { createAppServices } from '../../commands/app/services.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter } from '../../frontends/plain/prompter.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
+import { createWizardLookups } from '../../runner/wizard-lookups.ts';
 import { answerCaQuestions, buildCaSection } from '../../wizard/ca-answers.ts';
 import { buildAnswers } from '../../wizard/from-profile.ts';
 import { CA_QUESTIONS, toFlagName } from '../../wizard/preset-answers.ts';
@@ -22,11 +22,11 @@ export async function askNewCa(
   file: ProfileFile,
   given: Readonly<Record<string, string>>,
 ): Promise<NonNullable<ProfileFile['ca']>> {
-  const services = createAppServices(io);
-  const context = await services.loadWizardContext();
+  const lookups = createWizardLookups(io);
+  const context = await lookups.loadWizardContext();
   const answers = new Map(Object.entries(given));
   for (let asked = ''; ; ) {
-    const filled = await answerCaQuestions(file, context, Object.fromEntries(answers), services);
+    const filled = await answerCaQuestions(file, context, Object.fromEntries(answers), lookups);
     const problems = filled.problems.filter(({ where }) => answers.has(where));
     const typed = problems.find(({ where }) => where === asked);
     if (problems.length > 0 && typed === undefined) throw createFlagError(problems);

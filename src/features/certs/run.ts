@@ -14,6 +14,7 @@ import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
 import { readLastPack } from '../../state/last-pack.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
+import { replayOperation } from '../replay/operations.ts';
 import type { TextfileOptions } from './textfile.ts';
 
 export interface ExportOptions {
@@ -121,8 +122,7 @@ export async function renewCertificates(
     });
   if (timer) return (await import('./timer.ts')).setUpTimer(io, name, { ...options, remove });
   if (due) return (await import('./unattended.ts')).renewUnattended(io, name, options);
-  const { runOperation } = await import('../operations.ts');
-  const code = await runOperation(io, 'replay', name, { ...options, renew: all ? 'all' : 'due' });
+  const code = await replayOperation.run(io, name, { ...options, renew: all ? 'all' : 'due' });
   if (!options.dryRun) await (await import('./textfile.ts')).updateTextfile(io, name, options);
   return code;
 }

@@ -1,11 +1,11 @@
 /** The command line of `defrag`. */
-import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import type { DefragOptions } from './run.ts';
 
 export const addDefragCommand = (program: CliCommand): CliCommand =>
   program
     .command('defrag')
-    .argument('[profile]', PROFILE[1])
+    .profileArgument('[profile]')
     .description('bring a full or swollen database back: compact, defragment one member after another, clear the alarm')
     .examples(
       'etcd-wizard defrag homelab',
@@ -15,7 +15,7 @@ export const addDefragCommand = (program: CliCommand): CliCommand =>
     )
     .option('--endpoints <urls>', 'addresses, separated by commas; or set ETCDCTL_ENDPOINTS')
     .credentialOptions()
-    .option('--dry-run', 'show the plan and stop')
+    .dryRunOption()
     .option('--usage', 'show which keys fill the database, and change nothing')
     .runs(async (io, profile: string | undefined, options: DefragOptions) =>
       (await import('./run.ts')).runDefrag(io, profile, options),

@@ -17,6 +17,17 @@ import type { Action } from '../../plan/types.ts';
 import { checkUnfinishedRemoval, checkUnfinishedRestore } from '../../plan/unfinished.ts';
 import { type ClusterView, type HostView, isRunning } from '../../plan/view.ts';
 
+declare module '../../plan/types.ts' {
+  interface FeatureActions {
+    /** Tests a renewal: on a host with its own Vault login, on this computer with the CA. */
+    'drill-renewal': Record<never, never>;
+    /** Restores a snapshot into a temporary folder. `snapshot`: on the host; absent: a new one. */
+    'drill-restore': { snapshot?: { path: string; bytes: number; at: number }; version: string };
+    /** Stops the member while a client writes. */
+    'drill-pause': { seconds: number };
+  }
+}
+
 /** Long enough for an election, and for clients to go on without the member. */
 const PAUSE_SECONDS = 10;
 

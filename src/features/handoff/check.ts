@@ -6,7 +6,6 @@ import { join, resolve } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
-import { resolveAddresses } from '../../commands/app/importable.ts';
 import { listMembers, type Member } from '../../etcd/members.ts';
 import { listOpenMetrics } from '../../etcd/metrics.ts';
 import { compareVersions } from '../../etcd/versions.ts';
@@ -16,6 +15,7 @@ import { type Dial, firstBytes, openTcp, parseAddress, TIMEOUTS } from '../../he
 import type { EndpointError } from '../../health/failure.ts';
 import { Link } from '../../health/link.ts';
 import { readTarget } from '../../health/target.ts';
+import { resolveAddresses } from '../../hosts/resolve.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
 import { listClientsByRights } from '../../profile/client-access.ts';

@@ -1,9 +1,8 @@
 /** The command line of `handoff`. */
 
-import { Option } from 'commander';
 import { isPowerShell } from '../../base/system.ts';
 import { FORMATS, HANDOFFS, type HandoffKind } from '../../handoff/types.ts';
-import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import type { AnsibleOptions } from './ansible.ts';
 import type { HandoffOptions } from './check.ts';
 
@@ -63,10 +62,10 @@ export function addHandoffCommands(program: CliCommand): void {
     const usual = kind === 'etcdctl' && isPowerShell() ? 'powershell' : FORMATS[kind][0];
     const command = handoff
       .command(kind)
-      .argument(...PROFILE)
+      .profileArgument()
       .description(description)
       .accessOptions()
-      .addOption(new Option('--format <format>', 'form of the output').choices(FORMATS[kind]).default(usual))
+      .addOption(handoff.createOption('--format <format>', 'form of the output').choices(FORMATS[kind]).default(usual))
       .examples(...lines)
       .runs(async (io, profile: string, options: HandoffOptions) =>
         (await import('./run.ts')).runHandoff(io, kind, profile, options),
@@ -89,7 +88,7 @@ export function addHandoffCommands(program: CliCommand): void {
   }
   handoff
     .command('ansible')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('a folder with which Ansible keeps the cluster: inventory, play and role')
     .accessOptions()
     .requiredOption('--out <folder>', 'folder to write to')

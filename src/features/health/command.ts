@@ -1,18 +1,17 @@
 /** The command line of `health`. */
-import { Option } from 'commander';
-import { type CliCommand, PROFILE, parseSeconds } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import type { HealthOptions } from './run.ts';
 
 export const addHealthCommand = (program: CliCommand): CliCommand =>
   program
     .command('health')
-    .argument('[profile]', PROFILE[1])
+    .profileArgument('[profile]')
     .description('watch a cluster, or check once (exit code 0: healthy, 3: degraded, 1: no quorum, 6: could not check)')
     .option('--endpoints <urls>', 'addresses, separated by commas; or set ETCDCTL_ENDPOINTS')
     .credentialOptions()
-    .addOption(new Option('--watch', 'keep checking; the default in a terminal').conflicts('once'))
+    .addOption(program.createOption('--watch', 'keep checking; the default in a terminal').conflicts('once'))
     .option('--once', 'check once')
-    .option('--interval <seconds>', 'seconds between two checks', parseSeconds(0.2), 2)
+    .secondsOption('--interval <seconds>', 'seconds between two checks', 0.2, 2)
     .examples(
       'etcd-wizard health homelab',
       'etcd-wizard health homelab --once --json',

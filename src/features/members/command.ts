@@ -1,6 +1,7 @@
 /** The command line of `member`. */
 
-import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
+import { membersOperation } from './operations.ts';
 import type { MemberOptions } from './run.ts';
 
 const VERBS = {
@@ -32,7 +33,7 @@ export function addMemberCommands(program: CliCommand): void {
   for (const verb of ['add', 'remove', 'replace', 'update'] as const) {
     const command = member
       .command(verb)
-      .argument(...PROFILE)
+      .profileArgument()
       .argument(
         verb === 'update' ? '[name]' : '<name>',
         verb === 'add' ? 'name of the new member' : 'name of the member',
@@ -40,7 +41,7 @@ export function addMemberCommands(program: CliCommand): void {
       .description(VERBS[verb])
       .examples(...EXAMPLES[verb])
       .accessOptions()
-      .option('--dry-run', 'show the plan and stop');
+      .dryRunOption();
     // Every verb takes both, as in 0.1.0.
     if (verb === 'update')
       command.repeatableOption('--address <ip>', 'new address of its host, or NAME=IP; default: as in the profile');
@@ -56,8 +57,8 @@ export function addMemberCommands(program: CliCommand): void {
         .repeatableOption('--take-over <host>', 'move aside another etcd, or its data, found on this host');
     if (verb !== 'update')
       command.option('--despite-faults', 'change members although this release of etcd has a known fault with it');
-    command.runs(async (io, profile: string, member: string | undefined, options: Omit<MemberOptions, 'verb'>) =>
-      (await import('../operations.ts')).runOperation(io, 'members', profile, { ...options, verb, member }),
+    command.runs((io, profile: string, member: string | undefined, options: Omit<MemberOptions, 'verb'>) =>
+      membersOperation.run(io, profile, { ...options, verb, member }),
     );
   }
 }

@@ -1,30 +1,31 @@
 /** The command line of `plan` and `replay`. */
 
-import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
+import { replayOperation } from './operations.ts';
 import type { ReplayOptions } from './run.ts';
 
 export function addReplayCommands(program: CliCommand): void {
   program
     .command('plan')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('show what "replay" would do, and change nothing (exit code 0: nothing to do, 2: changes)')
     .accessOptions()
     .option('--diff', 'show how each file changes, line by line')
     .examples('etcd-wizard plan homelab', 'etcd-wizard plan ./three-pis.yaml --diff')
-    .runs(async (io, profile: string, options: AccessOptions & { diff?: boolean }) =>
-      (await import('../operations.ts')).runOperation(io, 'replay', profile, { ...options, dryRun: true }),
+    .runs((io, profile: string, options: AccessOptions & { diff?: boolean }) =>
+      replayOperation.run(io, profile, { ...options, dryRun: true }),
     );
   program
     .command('replay')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('make the hosts match the profile; safe to run again, also after an interruption')
     .accessOptions()
-    .option('--dry-run', 'show the plan and stop')
+    .dryRunOption()
     .repeatableOption('--take-over <host>', 'move aside another etcd, or its data, found on this host')
     .option('--encrypt-ca', 'protect the key of a new CA with a passphrase')
     .examples('etcd-wizard replay homelab', 'etcd-wizard replay ./three-pis.yaml --yes --accept-new-host-keys')
-    .runs(async (io, profile: string, options: ReplayOptions & { dryRun?: boolean }) =>
-      (await import('../operations.ts')).runOperation(io, 'replay', profile, options),
+    .runs((io, profile: string, options: ReplayOptions & { dryRun?: boolean }) =>
+      replayOperation.run(io, profile, options),
     );
 }

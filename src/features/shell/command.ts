@@ -1,10 +1,10 @@
 /** The command line of `shell`. */
-import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 
 export const addShellCommand = (program: CliCommand): CliCommand =>
   program
     .command('shell')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('open a shell in which etcdctl works with a cluster; fetches etcdctl if it is not here')
     .option('--client <name>', 'client of the profile whose certificate it uses')
     .examples('etcd-wizard shell homelab')

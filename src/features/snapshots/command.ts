@@ -1,7 +1,8 @@
 /** The command line of `snapshot`. */
 
-import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import type { CopyReadOptions } from './copies/read.ts';
+import { scheduleOperation } from './operations.ts';
 import type { RestoreOptions } from './restore/run.ts';
 import type { RestoreKeysOptions } from './restore-keys.ts';
 import type { PackOptions, SaveOptions } from './save.ts';
@@ -21,7 +22,7 @@ export function addSnapshotCommands(program: CliCommand): void {
     );
   snapshot
     .command('save')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('save the data of a running cluster into a file, and try out whether that can be restored')
     .examples(
       'etcd-wizard snapshot save homelab',
@@ -37,7 +38,7 @@ export function addSnapshotCommands(program: CliCommand): void {
     );
   snapshot
     .command('schedule')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('have each host save the data by itself, from now on')
     .examples(
       'etcd-wizard snapshot schedule homelab',
@@ -57,14 +58,12 @@ export function addSnapshotCommands(program: CliCommand): void {
     .option('--copy-login-file <file>', 'file with the access key for S3, its ID and its secret on a line each')
     .option('--copy-password-file <file>', 'password of copies that are there already; default: a new one is made')
     .option('--off', 'end it; what is saved stays')
-    .option('--dry-run', 'show the plan and stop')
+    .dryRunOption()
     .accessOptions()
-    .runs(async (io, profile: string, options: ScheduleOptions) =>
-      (await import('./schedule.ts')).scheduleSnapshots(io, profile, options),
-    );
+    .runs((io, profile: string, options: ScheduleOptions) => scheduleOperation.run(io, profile, options));
   snapshot
     .command('list')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('show the newest snapshot that each host has saved by itself, and the copies elsewhere')
     .examples('etcd-wizard snapshot list homelab', 'etcd-wizard snapshot list homelab --from /media/usb')
     .option('--from <place>', FROM)
@@ -88,7 +87,7 @@ export function addSnapshotCommands(program: CliCommand): void {
     );
   snapshot
     .command('restore')
-    .argument(...PROFILE)
+    .profileArgument()
     // Optional for the parser only: until 0.1.0 the command took none.
     .argument('[file]', 'the snapshot, or the name of a copy elsewhere, which is fetched first')
     .description('give all members the data of a snapshot; what they have now is moved aside')
@@ -98,7 +97,7 @@ export function addSnapshotCommands(program: CliCommand): void {
     )
     .accessOptions()
     .option('--from <place>', FROM)
-    .option('--dry-run', 'show the plan and stop')
+    .dryRunOption()
     .option('--over <cluster>', 'name of the cluster, to replace its data while it works')
     .option('--other-cluster', 'the snapshot may be one of another cluster')
     .repeatableOption('--take-over <host>', 'move aside another etcd, or its data, found on this host')
@@ -107,7 +106,7 @@ export function addSnapshotCommands(program: CliCommand): void {
     );
   snapshot
     .command('restore-keys')
-    .argument(...PROFILE)
+    .profileArgument()
     .argument('<file>', 'the snapshot')
     .description('bring chosen keys of a snapshot back into a running cluster; all others stay as they are')
     .examples(
@@ -118,7 +117,7 @@ export function addSnapshotCommands(program: CliCommand): void {
     .repeatableOption('--prefix <prefix>', 'all keys that begin so')
     .option('--deleted', 'only those that the cluster no longer has; later values stay')
     .option('--without-lease', 'also keys whose lease has ended; they stay until you delete them')
-    .option('--dry-run', 'show the plan and stop')
+    .dryRunOption()
     .runs(async (io, profile: string, file: string, options: RestoreKeysOptions) =>
       (await import('./restore-keys.ts')).runRestoreKeys(io, profile, file, options),
     );

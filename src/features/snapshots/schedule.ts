@@ -8,10 +8,9 @@ import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
 import { parseProfile } from '../../profile/parse.ts';
 import type { Profile, ProfileFile } from '../../profile/schema.ts';
-import { openProfile } from '../../profile/store.ts';
-import { loadSecretFiles } from '../../runner/converge.ts';
+import type { LoadedProfile } from '../../profile/store.ts';
 import { createOwnFileError } from '../../runner/own-file-error.ts';
-import { type OperationRequest, runRequest } from '../../runner/run.ts';
+import type { OperationRequest } from '../../runner/run.ts';
 import { type CopyAccessOptions, withCopyAccess } from './copies/access.ts';
 import { checkCopyAccount, resolveCopyPlace } from './copies/place.ts';
 
@@ -26,23 +25,13 @@ export interface ScheduleOptions extends CopyAccessOptions {
   dryRun?: boolean;
 }
 
-/** @returns as `replay`, with `--dry-run` as `plan`. @throws WizardError */
-export async function scheduleSnapshots(
-  given: CommandIo,
-  reference: string,
-  options: ScheduleOptions,
-): Promise<number> {
-  const io = await loadSecretFiles(given, options);
-  return runRequest(io, await buildScheduleRequest(io, reference, options), options);
-}
-
 /** @throws WizardError `usage` that names the flags, `bad-input` for a profile in a file of the user's own */
-export async function buildScheduleRequest(
+export async function buildRequest(
   io: CommandIo,
+  loaded: LoadedProfile,
   reference: string,
   { copyTo, ...others }: ScheduleOptions,
 ): Promise<OperationRequest> {
-  const loaded = await openProfile(io, reference);
   if (others.keepCopies !== undefined && copyTo === undefined && loaded.file.snapshots?.copies === undefined)
     throw new WizardError('usage', t`--keep-copies needs --copy-to: the hosts copy nothing yet.`);
   const { to, alias } = copyTo === undefined ? {} : await resolveCopyPlace(copyTo, io.environment);

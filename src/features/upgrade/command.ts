@@ -1,12 +1,13 @@
 /** The command line of `upgrade`. */
 
-import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
+import { upgradeOperation } from './operations.ts';
 import type { UpgradeOptions } from './run.ts';
 
 export function addUpgradeCommand(program: CliCommand): void {
   program
     .command('upgrade')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('give the members another release of etcd, one after another, after a snapshot of the data')
     .examples(
       'etcd-wizard upgrade homelab --to 3.5.33',
@@ -19,8 +20,6 @@ export function addUpgradeCommand(program: CliCommand): void {
       'release archive, a file or URL; default: the profile’s, with the other version in its name, or etcd’s own release',
     )
     .option('--snapshots <dir>', 'folder for the snapshot; default: beside the state of the cluster')
-    .option('--dry-run', 'show the plan and stop')
-    .runs(async (io, profile: string, options: UpgradeOptions) =>
-      (await import('../operations.ts')).runOperation(io, 'upgrade', profile, options),
-    );
+    .dryRunOption()
+    .runs((io, profile: string, options: UpgradeOptions) => upgradeOperation.run(io, profile, options));
 }

@@ -1,6 +1,6 @@
 /** The command line of `vault`. */
 
-import { type CliCommand, PROFILE } from '../../runner/cli-command.ts';
+import type { CliCommand } from '../../runner/cli-command.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import type { PrepareCommandOptions } from './report.ts';
 
@@ -13,7 +13,7 @@ export function addVaultCommands(program: CliCommand): void {
     .examples(check, `${prepare} --dry-run`, prepare);
   vault
     .command('check')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('check the connection, your login and the roles (exit code 0: fine, 1: a check failed)')
     .accessOptions()
     .examples(check, `${check} --vault-credentials ./homelab-vault-credentials.env`)
@@ -22,7 +22,7 @@ export function addVaultCommands(program: CliCommand): void {
     );
   vault
     .command('prepare')
-    .argument(...PROFILE)
+    .profileArgument()
     .description('set up what the profile needs: mounts, a CA, roles, policies, and a login for each host')
     .option('--dry-run', 'show it as commands, and stop (exit code 0: nothing to do, 2: changes)')
     .option('--out <file>', 'file to write the new logins to; default: ./NAME-vault-credentials.env')

@@ -4,11 +4,11 @@ import { followPaste } from '../../../components/doctor-guide.ts';
 import type { DoctorReport } from '../../../components/doctor-services.ts';
 import { RememberedSecrets } from '../../../src/ca/remembered-secrets.ts';
 import { createDoctorServices } from '../../../src/commands/app/doctor-services.ts';
-import { getFix } from '../../../src/commands/app/operate.ts';
 import { createAppServices } from '../../../src/commands/app/services.ts';
 import type { AppCluster } from '../../../src/commands/try/start.ts';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
+import { getFix } from '../../../src/features/replay/requested-fix.ts';
 import { MemoryCluster } from '../memory-cluster.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 

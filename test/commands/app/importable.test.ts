@@ -2,7 +2,8 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { listImportableHosts, resolveAddresses } from '../../../src/commands/app/importable.ts';
+import { listImportableHosts } from '../../../src/commands/app/importable.ts';
+import { resolveAddresses } from '../../../src/hosts/resolve.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { createFolder } from '../../create-folder.ts';
 

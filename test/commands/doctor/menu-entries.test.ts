@@ -1,9 +1,9 @@
 /** What the entries of the doctor's menu ask of fake services. */
 import { expect, it } from 'vitest';
 import type { DoctorReport } from '../../../components/doctor-services.ts';
-import type { MenuTools } from '../../../src/commands/app/services.ts';
 import { listDoctorEntries } from '../../../src/commands/doctor/menu.ts';
 import type { MenuEntry } from '../../../src/frontends/plain/menu.ts';
+import type { MenuTools } from '../../../src/runner/feature.ts';
 
 const EMPTY: DoctorReport = { title: 'lab', findings: [], summary: [], details: [], commands: [], matrices: [] };
 const finding = { id: 'expired', title: 'It has expired', certainty: 'proved' as const, hosts: ['pi1'] };

@@ -1,9 +1,11 @@
 /** The health pane's keys, and when it and the home screen ask the clusters again. */
+
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { sampleHealth } from '../../../components/features/members/table.ts';
 import { HealthPane, type HealthPaneProps } from '../../../components/screens/health-pane.tsx';
 import { Home } from '../../../components/screens/home.tsx';
 import { HomeMemory } from '../../../components/screens/saved-clusters.ts';
+import { CLUSTER_MENU } from '../../../src/commands/app/cluster-menu.ts';
 import type { ProfileStatus } from '../../../src/health/status.ts';
 import type { ClusterHealth, HealthSource } from '../../../src/health/types.ts';
 import { fakeHealth, fakeMember } from '../../terminal/fixtures/health.ts';
@@ -25,7 +27,7 @@ const fakeSource = (more: Partial<HealthSource> = {}): HealthSource => ({
 
 function openPane(tour: Tour, title: string, props: Partial<HealthPaneProps>, columns = 80, rows = 24): void {
   const all = { source: fakeSource(), interval: 2000, onQuit: tour.record('quit'), ...props };
-  tour.open(title, <HealthPane {...all} />, columns, rows);
+  tour.open(title, <HealthPane actions={CLUSTER_MENU} {...all} />, columns, rows);
 }
 
 test('the pane offers the keys that its caller supports', async () => {

@@ -25,7 +25,7 @@ function openPage(
 ) {
   const all = {
     ...{ name: 'homelab', memory: new HomeMemory(), prompts: new PromptQueue() },
-    ...{ onAction: tour.record('action'), onMember: tour.record('member'), onRenew: tour.record('renew') },
+    ...{ onAction: tour.record('action'), onMember: tour.record('member') },
     ...{ onOperate: tour.record('operate'), onBack: tour.record('back') },
     services: { ...fakeServices({ pace: 1 }), ...more },
   };

@@ -1,7 +1,8 @@
 /** What `snapshot schedule` adds to a run. */
 import { userInfo } from 'node:os';
 import { expect, it } from 'vitest';
-import { buildScheduleRequest, type ScheduleOptions } from '../../../src/features/snapshots/schedule.ts';
+import { scheduleOperation } from '../../../src/features/snapshots/operations.ts';
+import type { ScheduleOptions } from '../../../src/features/snapshots/schedule.ts';
 import { RequestHome, runAround } from '../request-home.ts';
 
 const home = new RequestHome();
@@ -16,7 +17,7 @@ it.each<[ScheduleOptions, 'healthy' | 'declined', string[]]>([
   '%j asks for no access to the copies, and names the list if snapshots are saved: %s',
   async (options, outcome, next) => {
     await home.load('snapshots: { every: 1d, keep: 3, copies: { to: /mnt/disk } }');
-    const request = await buildScheduleRequest(home.io(), 'lab', options);
+    const request = await scheduleOperation.build(home.io(), 'lab', options);
     const { end, requests } = await runAround(request, [outcome]);
     expect(end).toEqual({ outcome, summary: ['(its summary)', ...next] });
     expect(requests).toEqual([request]);
@@ -26,7 +27,7 @@ it.each<[ScheduleOptions, 'healthy' | 'declined', string[]]>([
 
 it('plans copies without their password', async () => {
   await home.load();
-  expect(await buildScheduleRequest(home.io(), 'lab', { copyTo: '/mnt/disk', dryRun: true })).toMatchObject({
+  expect(await scheduleOperation.build(home.io(), 'lab', { copyTo: '/mnt/disk', dryRun: true })).toMatchObject({
     copySecrets: { password: '' },
     edit: { when: 'planned' },
     profile: { profile: { snapshots: { every: '1d', keep: 7, copies: { to: '/mnt/disk' } } } },
@@ -34,7 +35,7 @@ it('plans copies without their password', async () => {
 });
 
 it('refuses root and the hosts’ login as a new account for the copies', async () => {
-  const schedule = (user: string) => buildScheduleRequest(home.io(), 'lab', { copyTo: `${user}@nas.example:/srv` });
+  const schedule = (user: string) => scheduleOperation.build(home.io(), 'lab', { copyTo: `${user}@nas.example:/srv` });
   const { profile } = await home.load();
   for (const user of ['root', profile.hosts[0]?.ssh.user ?? userInfo().username])
     await expect(schedule(user)).rejects.toMatchObject({

@@ -1,0 +1,25 @@
+/** What a feature's pages get from the app. */
+import type { ReactNode } from 'react';
+import type { Operation } from './operations.ts';
+import type { PromptQueue } from './prompt-queue.ts';
+import type { ClusterPageProps } from './services.ts';
+
+export interface OperationPageProps extends ClusterPageProps {
+  message?: string | undefined;
+  /** What this page started last, to fill in its fields again. */
+  last?: Operation | undefined;
+  onOperate(operation: Operation): void;
+}
+
+export interface PageProps extends OperationPageProps {
+  prompts: PromptQueue;
+  /** The member to select first. */
+  member?: string | undefined;
+  /** Does what the menu entry with this id does. */
+  onAction(id: string): void;
+  /** Opens the details of a member, by its index in the profile. */
+  onMember(index: number): void;
+}
+
+/** By the id of the menu entry that opens them. */
+export type Pages = Readonly<Record<string, (props: PageProps) => ReactNode>>;

@@ -1,0 +1,24 @@
+import type { Pages } from '../../feature.ts';
+import type { NoOptions } from '../../operations.ts';
+import { Certificates } from './certificates.tsx';
+
+declare module '../../operations.ts' {
+  interface Operations {
+    /** Shows the plan of each phase, until one is declined. */
+    'rotate-ca': NoOptions;
+    /** All certificates that the client has had. */
+    revoke: { client: string };
+  }
+}
+
+export const certs: Pages = {
+  certificates: ({ onOperate, ...props }) => (
+    <Certificates
+      {...props}
+      onRenew={(renew) => onOperate({ kind: 'replay', renew })}
+      onRotateCa={() => onOperate({ kind: 'rotate-ca' })}
+      onRevoke={(client) => onOperate({ kind: 'revoke', client })}
+      onChange={(apply) => onOperate({ kind: 'settings', apply })}
+    />
+  ),
+};

@@ -1,0 +1,10 @@
+import type { Pages } from '../feature.ts';
+import { alerts } from './alerts/index.tsx';
+import { certs } from './certs/index.tsx';
+import { handoff } from './handoff/index.tsx';
+import { members } from './members/index.tsx';
+import { profile } from './profile/index.tsx';
+import { snapshots } from './snapshots/index.tsx';
+import { upgrade } from './upgrade/index.tsx';
+
+export const PAGES: Pages = { ...alerts, ...certs, ...handoff, ...members, ...profile, ...snapshots, ...upgrade };

@@ -1,0 +1,19 @@
+import type { ReactNode } from 'react';
+import { t } from '../../../src/base/language.ts';
+import type { PageProps } from '../../feature.ts';
+import { bold, dim, line } from '../../lines.ts';
+import { MenuScreen } from '../../screens/menu-screen.tsx';
+import { BACKUP_ACTIONS, type BackupAction } from './actions.ts';
+
+export function BackupsPage({ name, message, onAction, onOperate, onBack }: PageProps): ReactNode {
+  const choose = (id: BackupAction) => (id === 'save-daily' ? onOperate({ kind: id }) : onAction(id));
+  return (
+    <MenuScreen
+      title={line(bold(name), dim(t`   backups`))}
+      entries={BACKUP_ACTIONS.map((action) => ({ ...action, run: () => choose(action.id) }))}
+      message={message}
+      about={t`A snapshot is a file with all data of the cluster. Nothing is changed on any host before you have seen the plan and agreed to it.`}
+      onBack={onBack}
+    />
+  );
+}

@@ -1,0 +1,25 @@
+import type { Pages } from '../../feature.ts';
+import type { NoOptions } from '../../operations.ts';
+import { BackupsPage } from './backups-page.tsx';
+import { CopiesPage } from './copies-page.tsx';
+import { RestorePage } from './restore-page.tsx';
+
+declare module '../../operations.ts' {
+  interface Operations {
+    /** Into the current folder. */
+    'save-snapshot': NoOptions;
+    'save-daily': NoOptions;
+    /** Where the hosts copy their snapshots; `none` turns copies off. */
+    copies: { to: string };
+    restore: { file: string };
+    /** Keys and prefixes as they are shown. deleted: only those that the cluster no longer has. */
+    'restore-keys': { file: string; keys: string[]; prefixes: string[]; deleted?: true };
+  }
+}
+
+export const snapshots: Pages = {
+  backups: BackupsPage,
+  copies: CopiesPage,
+  restore: RestorePage,
+  'restore-keys': (props) => <RestorePage {...props} onlyKeys />,
+};

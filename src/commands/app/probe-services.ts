@@ -1,0 +1,52 @@
+/** The wizard's connection tests. They report failures as results. */
+import type { AppServices, AuthorityProbe, HostProbe } from '../../../components/services.ts';
+import { asWizardError, type WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import type { RememberedSecrets } from '../../ca/remembered-secrets.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+
+export const createProbeServices = (
+  io: CommandIo,
+  remembered: RememberedSecrets,
+): Pick<AppServices, 'probeHost' | 'probeAuthority'> => ({
+  async probeHost(host, interaction, signal, onLost): Promise<HostProbe> {
+    try {
+      const { probeHost } = await import('./probe-host.ts');
+      return await probeHost(io, host, interaction, signal, onLost && (() => onLost(CONNECTION_LOST)));
+    } catch (thrown) {
+      return toFailedProbe(asWizardError(thrown));
+    }
+  },
+  async probeAuthority(profile, interaction, signal): Promise<AuthorityProbe> {
+    try {
+      const [{ probeAuthority }, { acceptTypedAddress }] = await Promise.all([
+        import('../../runner/probe-authority.ts'),
+        import('./typed-address.ts'),
+      ]);
+      const person = acceptTypedAddress(remembered.wrap(interaction), profile);
+      const found = await probeAuthority(io, profile, person, signal);
+      if (found.lines.some(({ state }) => state === 'failed')) remembered.forget();
+      return found;
+    } catch (thrown) {
+      remembered.forget();
+      const { message, why, next } = asWizardError(thrown);
+      return { lines: [{ state: 'failed', text: [message, why].filter(Boolean).join(' '), next: [...next] }] };
+    }
+  },
+});
+
+const CONNECTION_LOST: HostProbe = {
+  state: 'failed',
+  what: t`it was there, and is gone now`,
+  why: t`The connection ended: the host is unplugged or switched off, or the network is down. You can carry on meanwhile.`,
+  next: [],
+};
+
+/** Leaves out the host's name and address, which are shown next to it. */
+const toFailedProbe = ({ code, message, why, next, step }: WizardError): HostProbe => ({
+  state: 'failed',
+  what: step === 'connecting' ? t`cannot connect` : message,
+  why,
+  next: [...next],
+  refusesLogin: code === 'authentication',
+});

@@ -1,0 +1,20 @@
+/** Has the hosts send alerts when the cluster needs attention. */
+
+import { t } from '../../base/language.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { addNotifyCommand } from './command.ts';
+import { alertsOperation } from './operations.ts';
+
+export const alerts: Feature = {
+  addCommands: addNotifyCommand,
+  menu: [
+    {
+      id: 'notify',
+      position: 18,
+      title: t`Messages`,
+      detail: t`its hosts write to you when it needs help`,
+      plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).notifyWithPrompts(tools, name) }),
+    },
+  ],
+  operations: { notify: { start: alertsOperation.start } },
+};

@@ -1,0 +1,29 @@
+/** Lists, renews, exports and revokes certificates, and replaces the CA. */
+
+import { t } from '../../base/language.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { addCertsCommands } from './command.ts';
+import { revokeOperation, rotateCaOperation } from './operations.ts';
+
+export const certs: Feature = {
+  addCommands: addCertsCommands,
+  menu: [
+    {
+      id: 'certificates',
+      position: 4,
+      key: 't',
+      title: t`Certificates`,
+      detail: t`when each expires; renew, export, revoke`,
+      plain: (tools, name) => ({
+        menu: {
+          title: t`Certificates of ${name}`,
+          entries: async () => (await import('./menu.ts')).listCertificateEntries(tools, name),
+        },
+      }),
+    },
+  ],
+  operations: {
+    revoke: { start: revokeOperation.start },
+    'rotate-ca': { start: (io, name, _operation, run) => rotateCaOperation.start(io, name, {}, run) },
+  },
+};

@@ -1,0 +1,70 @@
+/** Certificates in the plain-text menu. */
+import { t } from '../../base/language.ts';
+import type { MenuEntry } from '../../frontends/plain/menu.ts';
+import type { MenuTools } from '../../runner/feature.ts';
+import { BACK, saveWithPrompts } from '../../runner/menu-prompts.ts';
+import { revokeOperation } from './operations.ts';
+
+export const listCertificateEntries = ({ io, services, prompter }: MenuTools, name: string): MenuEntry[] => [
+  {
+    label: t`List`,
+    detail: t`location, purpose and expiry of each certificate`,
+    run: async () => (await import('./list.ts')).listCertificates(io, name, {}),
+  },
+  {
+    label: t`Renew what is due`,
+    detail: t`certificates past two thirds of their lifetime; shows the plan first`,
+    run: async () => (await import('./run.ts')).renewCertificates(io, name, {}),
+  },
+  {
+    label: t`Renew all`,
+    detail: t`new ones, too; shows the plan first`,
+    run: async () => (await import('./run.ts')).renewCertificates(io, name, { all: true }),
+  },
+  {
+    label: t`Export`,
+    detail: t`a client’s files to a folder: its certificate, its key, the CA`,
+    run: async () => {
+      const client = await chooseClient({ services, prompter }, name, t`Whose files?`);
+      if (client === undefined) return;
+      await saveWithPrompts(prompter, t`Folder`, `./${name}-${client}`, (folder, replace) =>
+        services.exportClient(name, client, folder, replace),
+      );
+    },
+  },
+  {
+    label: t`Requests`,
+    detail: t`list open CSRs and returned certificates`,
+    run: async () => (await import('./requests.ts')).showRequests(io, name),
+  },
+  {
+    label: t`Remind me`,
+    detail: t`a file for your calendar, with the day on which to renew`,
+    run: () =>
+      saveWithPrompts(prompter, t`File`, `./${name}.ics`, (file, replace) =>
+        services.saveReminder(name, file, replace),
+      ),
+  },
+  {
+    label: t`Revoke`,
+    detail: t`have members refuse all certificates that a client has had; shows the plan first`,
+    run: async () => {
+      const client = await chooseClient({ services, prompter }, name, t`Whose certificates?`);
+      if (client !== undefined) await revokeOperation.run(io, name, { client });
+    },
+  },
+];
+
+/** @returns undefined to go back */
+async function chooseClient(
+  { services, prompter }: Pick<MenuTools, 'services' | 'prompter'>,
+  name: string,
+  question: string,
+): Promise<string | undefined> {
+  const { profile } = await services.loadProfile(name);
+  const clients = profile.certificates.clients.map(({ commonName }) => commonName);
+  const [first = 'root'] = clients;
+  const choices = clients.map((value) => ({ value, label: value }));
+  const chosen = clients.length > 1 ? await prompter.choose(question, choices, first) : first;
+  return chosen === BACK ? undefined : chosen;
+}

@@ -1,0 +1,38 @@
+/** Tests failover, restore and renewal on a running cluster. */
+import type { NoOptions } from '../../../components/operations.ts';
+import { t } from '../../base/language.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { defineOperation } from '../../runner/operation.ts';
+
+declare module '../../../components/operations.ts' {
+  interface Operations {
+    drill: NoOptions;
+  }
+}
+
+const operation = defineOperation(() => import('./run.ts'));
+
+export const drill: Feature = {
+  addCommands: (program) =>
+    program
+      .command('drill')
+      .profileArgument()
+      .description(
+        'prove that the cluster survives the loss of each member, that snapshots restore and certificates renew',
+      )
+      .examples('etcd-wizard drill homelab', 'etcd-wizard drill homelab --dry-run')
+      .accessOptions()
+      .dryRunOption()
+      .runs(operation.run),
+  menu: [
+    {
+      id: 'drill',
+      position: 19,
+      title: t`Drill`,
+      detail: t`prove that it survives a bad day; shows the plan first`,
+      operation: { kind: 'drill' },
+      plain: ({ io }, name) => ({ run: () => operation.run(io, name, {}) }),
+    },
+  ],
+  operations: { drill: { start: operation.start } },
+};

@@ -1,0 +1,25 @@
+/** Writes the settings that clients of the cluster need. */
+
+import { t } from '../../base/language.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { addHandoffCommands } from './command.ts';
+
+export const handoff: Feature = {
+  addCommands: addHandoffCommands,
+  menu: [
+    {
+      id: 'handoffs',
+      position: 5,
+      key: 'p',
+      title: t`Connect a program`,
+      formerTitle: 'Hand-offs',
+      detail: t`etcdctl, Kubernetes, K3s, Patroni, Prometheus, DNS`,
+      plain: (tools, name) => ({
+        menu: {
+          title: t`Settings for what uses ${name}`,
+          entries: async () => (await import('./menu.ts')).listHandoffEntries(tools, name),
+        },
+      }),
+    },
+  ],
+};

@@ -1,0 +1,36 @@
+import type { Feature } from '../runner/feature.ts';
+import { adopt } from './adopt/index.ts';
+import { alerts } from './alerts/index.ts';
+import { certs } from './certs/index.ts';
+import { defrag } from './defrag/index.ts';
+import { drill } from './drill/index.ts';
+import { handoff } from './handoff/index.ts';
+import { health } from './health/index.ts';
+import { members } from './members/index.ts';
+import { profile } from './profile/index.ts';
+import { replay } from './replay/index.ts';
+import { restart } from './restart/index.ts';
+import { shell } from './shell/index.ts';
+import { snapshots } from './snapshots/index.ts';
+import { uninstall } from './uninstall/index.ts';
+import { upgrade } from './upgrade/index.ts';
+import { vault } from './vault/index.ts';
+
+// Both lists are in the order of `--help`, which has `doctor` between them.
+export const CORE_FEATURES: readonly Feature[] = [replay, adopt, health, shell];
+export const MAINTENANCE_FEATURES: readonly Feature[] = [
+  certs,
+  handoff,
+  profile,
+  vault,
+  members,
+  snapshots,
+  alerts,
+  drill,
+  defrag,
+  restart,
+  upgrade,
+  uninstall,
+];
+
+export const FEATURES = [...CORE_FEATURES, ...MAINTENANCE_FEATURES];

@@ -1,0 +1,26 @@
+/** Adds, removes, replaces and readdresses members. */
+
+import { t } from '../../base/language.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { addMemberCommands } from './command.ts';
+import { membersOperation } from './operations.ts';
+
+export const members: Feature = {
+  addCommands: addMemberCommands,
+  menu: [
+    {
+      id: 'members',
+      position: 6,
+      key: 'm',
+      title: t`Members`,
+      detail: t`see, add, remove or replace them`,
+      plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).showMembers(tools, name) }),
+    },
+  ],
+  operations: {
+    members: {
+      start: (io, name, { edit: { name: member, newName, ...edit } }, run) =>
+        membersOperation.start(io, name, { ...edit, member, name: newName }, run),
+    },
+  },
+};

@@ -1,0 +1,3 @@
+import { defineOperation } from '../../runner/operation.ts';
+
+export const membersOperation = defineOperation(() => import('./run.ts'));

@@ -1,0 +1,40 @@
+/** Shows, edits, imports, exports and deletes saved profiles. */
+
+import { t } from '../../base/language.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { addProfileCommands } from './command.ts';
+
+export const profile: Feature = {
+  addCommands: addProfileCommands,
+  menu: [
+    {
+      id: 'profile',
+      position: 7,
+      title: t`Profile`,
+      detail: t`the file with your answers; export`,
+      plain: (tools, name) => ({
+        menu: {
+          title: t`Profile ${name}`,
+          entries: async () => (await import('./menu.ts')).listProfileEntries(tools, name),
+        },
+      }),
+    },
+    {
+      id: 'delete',
+      position: 9,
+      key: 'x',
+      title: t`Forget`,
+      formerTitle: 'Delete',
+      detail: t`takes it out of this list; hosts are not touched`,
+      plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).removeProfile(tools, name) }),
+    },
+    {
+      id: 'settings',
+      position: 15,
+      key: 'c',
+      title: t`Settings`,
+      detail: t`every answer, to change; shows the plan first`,
+      plain: ({ io }, name) => ({ run: async () => (await import('./edit.ts')).editProfile(io, name) }),
+    },
+  ],
+};

@@ -1,0 +1,40 @@
+/** A saved profile in the plain-text menu. */
+import { cleanLine } from '../../base/clean.ts';
+import { t } from '../../base/language.ts';
+import type { MenuEntry } from '../../frontends/plain/menu.ts';
+import type { MenuTools } from '../../runner/feature.ts';
+import { saveWithPrompts } from '../../runner/menu-prompts.ts';
+import { describeDeletion } from '../../wizard/profile-text.ts';
+
+export const listProfileEntries = ({ io, services, prompter }: MenuTools, name: string): MenuEntry[] => [
+  {
+    label: t`Show`,
+    detail: t`print it as it is written`,
+    run: async () => (await import('./run.ts')).showProfile(io, name),
+  },
+  {
+    label: t`Path`,
+    detail: t`where its file is`,
+    run: async () => (await import('./run.ts')).showProfilePath(io, name),
+  },
+  {
+    label: t`Export`,
+    detail: t`copy it to a file`,
+    run: async () => {
+      const { text } = await services.loadProfile(name);
+      await saveWithPrompts(prompter, t`File`, `./${name}.yaml`, (file, replace) =>
+        services.saveText(file, text, replace),
+      );
+    },
+  },
+];
+
+export async function removeProfile({ services, prompter }: MenuTools, name: string): Promise<void> {
+  const { what, question } = describeDeletion(name);
+  prompter.printText(what);
+  prompter.print(
+    (await prompter.confirm(question, false))
+      ? t`Deleted ${cleanLine(await services.deleteProfile(name))}`
+      : t`Nothing was changed.`,
+  );
+}

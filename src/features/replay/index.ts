@@ -1,0 +1,28 @@
+/** Plans and applies a saved profile. */
+
+import { t } from '../../base/language.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { addReplayCommands } from './command.ts';
+import { replayOperation, settingsOperation } from './operations.ts';
+import { getFix } from './requested-fix.ts';
+
+export const replay: Feature = {
+  addCommands: addReplayCommands,
+  menu: [
+    {
+      id: 'replay',
+      position: 2,
+      key: 'a',
+      title: t`Apply settings`,
+      formerTitle: 'Replay',
+      detail: t`make the hosts as the settings say; shows the plan first`,
+      plain: ({ io }, name) => ({ run: () => replayOperation.run(io, name, {}) }),
+    },
+  ],
+  operations: {
+    replay: {
+      start: async (io, name, operation, run) => replayOperation.start(io, name, await getFix(operation), run),
+    },
+    settings: { start: settingsOperation.start },
+  },
+};

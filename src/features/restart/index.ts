@@ -1,0 +1,17 @@
+/** Restarts the members one at a time. */
+import type { Feature } from '../../runner/feature.ts';
+import { defineOperation } from '../../runner/operation.ts';
+
+const operation = defineOperation(() => import('./run.ts'));
+
+export const restart: Feature = {
+  addCommands: (program) =>
+    program
+      .command('restart')
+      .profileArgument()
+      .description('restart all members, one after another, the leader last; nothing else changes')
+      .examples('etcd-wizard restart homelab')
+      .accessOptions()
+      .dryRunOption()
+      .runs(operation.run),
+};

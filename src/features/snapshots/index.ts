@@ -1,0 +1,44 @@
+/** Saves, schedules, copies and restores snapshots. */
+
+import { t } from '../../base/language.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { addSnapshotCommands } from './command.ts';
+import { operations } from './operations.ts';
+
+export const snapshots: Feature = {
+  addCommands: addSnapshotCommands,
+  menu: [
+    {
+      id: 'snapshot',
+      position: 10,
+      key: 's',
+      title: t`Save a snapshot`,
+      detail: t`all its data, into a file in this folder`,
+      operation: { kind: 'save-snapshot' },
+      isOnPage: true,
+      plain: ({ io }, name) => ({ run: async () => (await import('./save.ts')).saveToFile(io, name, {}) }),
+    },
+    {
+      id: 'restore',
+      position: 11,
+      title: t`Restore a snapshot`,
+      detail: t`bring the data of such a file back`,
+      isOnPage: true,
+      plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).restoreWithPrompts(tools, name) }),
+    },
+    {
+      id: 'backups',
+      position: 16,
+      key: 'b',
+      title: t`Backups`,
+      detail: t`save its data now or every day, or bring it back`,
+      plain: (tools, name) => ({
+        menu: {
+          title: t`Backups of ${name}`,
+          entries: async () => (await import('./menu.ts')).listBackupEntries(tools, name),
+        },
+      }),
+    },
+  ],
+  operations,
+};

@@ -1,0 +1,75 @@
+/** Snapshots in the plain-text menu. */
+
+import { BACKUP_ACTIONS, type BackupAction } from '../../../components/features/snapshots/actions.ts';
+import { listRows } from '../../../components/features/snapshots/keys-rows.ts';
+import { t } from '../../base/language.ts';
+import type { MenuEntry } from '../../frontends/plain/menu.ts';
+import { formatKey, parseKey } from '../../keys/key-text.ts';
+import type { MenuTools } from '../../runner/feature.ts';
+import { BACK, chooseOrType } from '../../runner/menu-prompts.ts';
+import { scheduleOperation } from './operations.ts';
+
+/** No key is shown so: a backslash always begins `\\xff`. */
+const ALL_DELETED = '\\deleted';
+
+export function listBackupEntries(tools: MenuTools, name: string): MenuEntry[] {
+  const runs: Record<BackupAction, () => Promise<unknown>> = {
+    'save-daily': () => scheduleOperation.run(tools.io, name, {}),
+    snapshot: async () => (await import('./save.ts')).saveToFile(tools.io, name, {}),
+    restore: () => restoreWithPrompts(tools, name),
+    'restore-keys': () => restoreKeysWithPrompts(tools, name),
+    copies: () => copyWithPrompts(tools, name),
+  };
+  return BACKUP_ACTIONS.map(({ id, title, detail }) => ({ label: title, detail, run: runs[id] }));
+}
+
+/** Runs `snapshot restore` with a file that is proposed or typed. */
+export async function restoreWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
+  const file = await chooseOrType(prompter, t`Which snapshot? Number or path`, await services.listSnapshots(name));
+  if (file !== undefined) await (await import('./restore/run.ts')).restoreFromFile(io, name, file, {});
+}
+
+/** Opens folder after folder of a snapshot, until the user chooses a key, or all that was deleted in a folder. */
+async function restoreKeysWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
+  const file = await chooseOrType(prompter, t`Which snapshot? Number or path`, await services.listSnapshots(name));
+  if (file === undefined) return;
+  const snapshot = await services.openSnapshot(name, file);
+  if (snapshot.problem !== undefined) prompter.printText(snapshot.problem);
+  const { runRestoreKeys } = await import('./restore-keys.ts');
+  const open = [''];
+  for (;;) {
+    const { prefix, rows, others } = listRows(snapshot, open.at(-1) ?? '');
+    prompter.print('', prefix === '' ? t`All keys` : formatKey(prefix));
+    if (rows.length === 0) prompter.print(t`There are no keys in it.`);
+    const choices = rows.map(({ title, detail, entry }) => ({
+      value: entry === undefined ? ALL_DELETED : formatKey(entry.name),
+      label: title,
+      detail,
+    }));
+    prompter.list(choices);
+    if (others > 0) prompter.print(t`${others} more not shown.`);
+    const question = t`Which one comes back? Number, or how its name begins, < to go back`;
+    const typed = await prompter.choose(question, choices, BACK, true);
+    if (typed === BACK) {
+      open.pop();
+      if (open.length === 0) return;
+      continue;
+    }
+    const entry = rows.find((row) => row.entry !== undefined && formatKey(row.entry.name) === typed)?.entry;
+    if (typed !== ALL_DELETED && (entry === undefined || entry.isFolder)) open.push(parseKey(typed));
+    else {
+      const chosen = entry ? { key: [typed], prefix: [] } : { key: [], prefix: [formatKey(prefix)], deleted: true };
+      await runRestoreKeys(io, name, file, chosen);
+      return;
+    }
+  }
+}
+
+/** Runs `snapshot schedule --copy-to` with a place that is typed. */
+async function copyWithPrompts({ io, services, prompter }: MenuTools, name: string): Promise<void> {
+  const to = (await services.loadProfile(name)).profile.snapshots?.copies?.to;
+  if (to !== undefined) prompter.printText(t`The hosts copy their snapshots to ${to}. "none" ends it.`);
+  const example = `${to === undefined ? '' : `[${to}], `}USER@HOST:/FOLDER, /mnt/usb, s3:https://SERVER/BUCKET`;
+  const typed = (await prompter.text(t`Where to? ${example}, < to go back: `)) || to || BACK;
+  if (typed !== BACK) await scheduleOperation.run(io, name, { copyTo: typed });
+}

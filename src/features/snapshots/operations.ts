@@ -1,0 +1,53 @@
+/** What the app's backup pages start. */
+import { basename } from 'node:path';
+import { t } from '../../base/language.ts';
+import type { CommandIo } from '../../frontends/io.ts';
+import type { RunContext } from '../../plan/interaction.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { defineOperation } from '../../runner/operation.ts';
+import { settingsOperation } from '../replay/operations.ts';
+
+const restoreOperation = defineOperation(() => import('./restore/run.ts'));
+export const scheduleOperation = defineOperation(() => import('./schedule.ts'));
+
+export const operations: Feature['operations'] = {
+  'save-snapshot': {
+    start: async (io, name, _operation, run) => (await import('./save.ts')).saveInto(io, name, {}, run),
+  },
+  'save-daily': {
+    async start(io, name, _operation, run) {
+      const { withSchedule } = await import('./schedule.ts');
+      return settingsOperation.start(io, name, { apply: (file) => withSchedule(file, {}) }, run);
+    },
+  },
+  copies: {
+    start: (io, name, { to }, run) => scheduleOperation.start(io, name, { copyTo: to }, run),
+    check: (io, name, { to }) => scheduleOperation.build(io, name, { copyTo: to }),
+  },
+  restore: {
+    async start(io, name, operation, run) {
+      const file = await fetchFile(io, name, operation.file, run);
+      run.emit({ type: 'note', text: t`Snapshot: ${basename(file)}` });
+      return restoreOperation.start(io, name, { file, asks: true }, run);
+    },
+    async check(io, name, { file }) {
+      if ((await import('./copies/read.ts')).isCopyName(io, file)) return;
+      await (await import('./restore/run.ts')).checkSnapshot(io, name, file);
+    },
+  },
+  'restore-keys': {
+    async start(io, name, { file, keys, prefixes, deleted }, run) {
+      const path = await fetchFile(io, name, file, run);
+      const { restoreKeysSaved } = await import('./restore-keys.ts');
+      return restoreKeysSaved(io, name, path, { key: keys, prefix: prefixes, deleted }, run);
+    },
+  },
+};
+
+/** Downloads the snapshot if `file` names a remote copy. @returns its local path */
+async function fetchFile(io: CommandIo, name: string, file: string, run: RunContext): Promise<string> {
+  const { fetchIfCopy } = await import('./copies/read.ts');
+  const { profile } = await (await import('../../profile/store.ts')).openProfile(io, name);
+  const report = (text: string) => run.emit({ type: 'note', text });
+  return fetchIfCopy(io, file, { profile, options: {}, questions: run.interaction, report });
+}

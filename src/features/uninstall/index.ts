@@ -1,0 +1,38 @@
+/** Takes a cluster down and moves its data aside. */
+import type { NoOptions } from '../../../components/operations.ts';
+import { t } from '../../base/language.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { defineOperation } from '../../runner/operation.ts';
+
+declare module '../../../components/operations.ts' {
+  interface Operations {
+    uninstall: NoOptions;
+  }
+}
+
+const operation = defineOperation(() => import('./run.ts'));
+
+export const uninstall: Feature = {
+  addCommands: (program) =>
+    program
+      .command('uninstall')
+      .profileArgument()
+      .description('take a cluster down: etcd is stopped on all hosts, its data and certificates are moved aside there')
+      .examples('etcd-wizard uninstall homelab', 'etcd-wizard uninstall homelab --confirm homelab --yes')
+      .accessOptions()
+      .dryRunOption()
+      .option('--confirm <cluster>', 'name of the cluster, where nobody can be asked to type it')
+      .option('--remove-packages', 'also remove the packages or the release of etcd that etcd-wizard installed')
+      .runs(operation.run),
+  menu: [
+    {
+      id: 'uninstall',
+      position: 13,
+      title: t`Uninstall`,
+      detail: t`take the cluster down; its data is moved aside`,
+      operation: { kind: 'uninstall' },
+      plain: ({ io }, name) => ({ run: () => operation.run(io, name, {}) }),
+    },
+  ],
+  operations: { uninstall: { start: (io, name, _operation, run) => operation.start(io, name, { asks: true }, run) } },
+};

@@ -1,0 +1,21 @@
+/** Upgrades etcd one member at a time. */
+
+import { t } from '../../base/language.ts';
+import type { Feature } from '../../runner/feature.ts';
+import { addUpgradeCommand } from './command.ts';
+import { upgradeOperation } from './operations.ts';
+
+export const upgrade: Feature = {
+  addCommands: addUpgradeCommand,
+  menu: [
+    {
+      id: 'upgrade',
+      position: 12,
+      key: 'u',
+      title: t`Upgrade`,
+      detail: t`another release of etcd; saves a snapshot first`,
+      plain: (tools, name) => ({ run: async () => (await import('./menu.ts')).upgradeWithPrompts(tools, name) }),
+    },
+  ],
+  operations: { upgrade: { start: upgradeOperation.start, check: upgradeOperation.build } },
+};

@@ -1,0 +1,3 @@
+import { defineOperation } from '../../runner/operation.ts';
+
+export const upgradeOperation = defineOperation(() => import('./run.ts'));

@@ -1,0 +1,41 @@
+/** What a feature adds to the command line, the menus and the app. */
+import type { ClusterAction } from '../../components/actions.ts';
+import type { OperationKind, OperationOf } from '../../components/operations.ts';
+import type { AppServices } from '../../components/services.ts';
+import type { CommandIo } from '../frontends/io.ts';
+import type { MenuEntry } from '../frontends/plain/menu.ts';
+import type { Prompter } from '../frontends/plain/prompter.ts';
+import type { RunEnd } from '../frontends/run-types.ts';
+import type { RunContext } from '../plan/interaction.ts';
+import type { CliCommand } from './cli-command.ts';
+
+/** Loaded at every start, so it imports its work lazily. */
+export interface Feature {
+  addCommands(program: CliCommand): void;
+  /** Its entries in the menu of a saved cluster. */
+  menu?: readonly MenuItem[];
+  /** What the app's screens can start. */
+  operations?: { [Kind in OperationKind]?: OperationHandler<OperationOf<Kind>> };
+}
+
+export interface MenuItem extends ClusterAction {
+  /** Its number in the plain-text menu. Piped answers choose by it, so it never changes; a new entry takes the next one. */
+  position: number;
+  /** What it does in the plain-text menu. @param name of the cluster */
+  plain(tools: MenuTools, name: string): MenuWork;
+}
+
+export type MenuWork = Pick<MenuEntry, 'run' | 'menu'>;
+
+export interface MenuTools {
+  io: CommandIo;
+  services: AppServices;
+  prompter: Prompter;
+}
+
+export interface OperationHandler<Operation> {
+  /** @throws WizardError */
+  start(io: CommandIo, name: string, operation: Operation, run: RunContext): Promise<RunEnd>;
+  /** Validates a page's input before the run screen opens. @throws WizardError */
+  check?(io: CommandIo, name: string, operation: Operation): Promise<unknown>;
+}

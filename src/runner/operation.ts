@@ -1,0 +1,47 @@
+/** The ways to start an operation. All of them build the same request and pass it to the engine. */
+import type { CommandIo } from '../frontends/io.ts';
+import type { RunEnd } from '../frontends/run-types.ts';
+import type { RunContext } from '../plan/interaction.ts';
+import type { LoadedProfile } from '../profile/store.ts';
+import type { AccessOptions } from './connect-options.ts';
+import type { OperationRequest } from './run.ts';
+
+interface OperationModule<Options> {
+  /** @param reference the profile's name or path, as the user typed it @throws WizardError for invalid options */
+  buildRequest(io: CommandIo, loaded: LoadedProfile, reference: string, options: Options): Promise<OperationRequest>;
+}
+
+type Flags<Options> = Options & AccessOptions & { dryRun?: boolean; diff?: boolean };
+
+/** @param load called on first use, so that the command line and the first screen load no SSH or TLS code */
+export function defineOperation<Options>(load: () => Promise<OperationModule<Options>>) {
+  /** Checks the options without connecting to a host. */
+  async function build(io: CommandIo, reference: string, options: Options): Promise<OperationRequest> {
+    const [{ buildRequest }, { openProfile }] = await Promise.all([load(), import('../profile/store.ts')]);
+    return buildRequest(io, await openProfile(io, reference), reference, options);
+  }
+
+  async function buildFromFlags(given: CommandIo, reference: string, flags: Flags<Options>) {
+    const io = await (await import('./converge.ts')).loadSecretFiles(given, flags);
+    return { io, request: await build(io, reference, flags) };
+  }
+
+  return {
+    build,
+    /** For commands and plain-text menus. With `dryRun` it only shows the plan. @returns the exit code */
+    async run(given: CommandIo, reference: string, flags: Flags<Options>): Promise<number> {
+      const { io, request } = await buildFromFlags(given, reference, flags);
+      return (await import('./run.ts')).runRequest(io, request, flags);
+    },
+    /** Like `run`, for commands that continue afterwards. */
+    async perform(given: CommandIo, reference: string, flags: Flags<Options>): Promise<RunEnd> {
+      const { io, request } = await buildFromFlags(given, reference, flags);
+      return (await import('./run.ts')).performRequest(io, request, flags);
+    },
+    /** For the app, whose run screen provides the events and prompts. */
+    async start(io: CommandIo, reference: string, options: Options, run: RunContext): Promise<RunEnd> {
+      const request = await build(io, reference, options);
+      return (await import('./run.ts')).startRequest(io, request, {}, run);
+    },
+  };
+}

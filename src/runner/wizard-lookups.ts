@@ -1,0 +1,24 @@
+/** What the wizard's questions look up on this computer. */
+import type { AppServices } from '../../components/services.ts';
+import type { CommandIo } from '../frontends/io.ts';
+
+type Lookups = Pick<AppServices, 'loadWizardContext' | 'inspectCa' | 'checkDownload' | 'readHostFile' | 'resolveNames'>;
+
+export const createWizardLookups = (io: CommandIo): Lookups => ({
+  async loadWizardContext() {
+    const [{ findLocalCa }, { ProfileStore }] = await Promise.all([
+      import('./find-ca.ts'),
+      import('../profile/store.ts'),
+    ]);
+    const [saved, caHere] = await Promise.all([new ProfileStore(io.paths.config).list(), findLocalCa()]);
+    return { takenNames: saved.map(({ name }) => name), caHere, vaultAddress: io.environment.VAULT_ADDR };
+  },
+  inspectCa: async (file) => (await import('./find-ca.ts')).inspectCaFile(io, file),
+  checkDownload: async (version) => (await import('../engine/archive/newest-release.ts')).checkDownload(version, io),
+  readHostFile: async (path) => (await import('./host-file.ts')).readHostFile(path, io.environment.HOME || undefined),
+  async resolveNames(names) {
+    const { resolveAddresses } = await import('../hosts/resolve.ts');
+    const found = names.map(async (name) => [name.toLowerCase(), await resolveAddresses(name)] as const);
+    return Object.fromEntries(await Promise.all(found));
+  },
+});
