@@ -43,7 +43,7 @@ function readBundle(input: Buffer): string[] {
 }
 
 function describe(script: string, { args = [], input, label, privileged }: ExecOptions): string {
-  const lines = script === BOOT && Buffer.isBuffer(input) ? readBundle(input) : script.split('\n');
+  const lines = script === BOOT && Buffer.isBuffer(input) ? readBundle(input) : script.trimEnd().split('\n');
   const shown = script === BOOT || lines.length <= MOST_LINES ? lines : [`(${lines[0]} …)`];
   return [`${privileged ? '#' : '$'} ${[label, ...args].join(' | ')}`, ...shown.map((line) => `    ${line}`)].join(
     '\n',
