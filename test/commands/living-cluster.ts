@@ -297,7 +297,7 @@ export class LivingCluster extends HostedHome<Name> {
       return { code: 1, stderr: 'Input/output error\n' };
     }
     const [, run] = this.#scripts.find(([part]) => script.includes(part)) ?? [];
-    if (!run) this.hosts[name].changes.push(`run ${[script.split('\n').at(-1), ...args].join(' ')}`);
+    if (!run) this.hosts[name].changes.push(`run ${[script.trimEnd().split('\n').at(-1), ...args].join(' ')}`);
     const result = (await run?.(name, args)) ?? {};
     this.#report(name);
     return typeof result === 'string' ? { stdout: result } : result;

@@ -21,6 +21,12 @@ export const buildFixtures = (outdir: string, ...names: string[]) =>
       {
         name: 'stubs',
         setup(builder) {
+          // The fake services take only their menu entries from the features, so the features' work is not bundled.
+          builder.onResolve({ filter: /^\./ }, ({ kind, importer }) =>
+            kind === 'dynamic-import' && /src[\\/](features|runner)[\\/]/.test(importer)
+              ? { external: true }
+              : undefined,
+          );
           builder.onResolve({ filter: /^react-devtools-core$/ }, ({ path }) => ({ path, namespace: 'stub' }));
           builder.onLoad({ filter: /.*/, namespace: 'stub' }, () => ({ contents: 'export default {}', loader: 'js' }));
         },
