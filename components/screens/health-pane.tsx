@@ -41,6 +41,7 @@ export interface HealthPaneProps {
   onDiagnose?: (() => void) | undefined;
   /** What can be done with a saved cluster; absent outside the app. */
   actions?: readonly ClusterAction[];
+  /** Called with the id of the chosen action. */
   onAction?: ((id: string) => void) | undefined;
   /** The practice fault of the embedded cluster is shown. */
   isFaultRevealed?: boolean | undefined;
