@@ -4,7 +4,7 @@ import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { beforeAll, expect, it } from 'vitest';
-import { Home } from './command.ts';
+import { Home } from '../support/home.ts';
 
 const home = new Home();
 const at = (name: string) => join(home.path, name);

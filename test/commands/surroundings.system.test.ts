@@ -3,7 +3,7 @@ import { chmod, mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { must } from '../setup/process.ts';
-import { BuiltHome } from './command.ts';
+import { BuiltHome } from '../support/home.ts';
 
 const home = new BuiltHome();
 const at = (name: string) => join(home.path, name);

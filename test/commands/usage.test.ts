@@ -6,7 +6,7 @@ import { nameProgram } from '../../src/base/program-name.ts';
 import { createProgram } from '../../src/commands/program.ts';
 import { createCa } from '../../src/pki/ca.ts';
 import type { Result } from '../setup/process.ts';
-import { Home } from './command.ts';
+import { Home } from '../support/home.ts';
 
 const home = new Home();
 const at = (name: string) => join(home.path, name);

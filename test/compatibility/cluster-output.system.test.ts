@@ -1,8 +1,8 @@
 /** Events of `try`, and what `health` and `doctor` print of its cluster: every released field and exit code is still there. */
 import { dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { BuiltHome } from '../commands/command.ts';
 import { findEtcd } from '../setup/etcd.ts';
+import { BuiltHome } from '../support/home.ts';
 import { JsonOutput } from './json-output.ts';
 
 const output = new JsonOutput('cluster-output.ndjson');

@@ -1,6 +1,6 @@
 /** Every released command and flag still exists. Additions are fine, removals and renames break scripts. */
 import { describe, expect, it } from 'vitest';
-import { Home } from '../commands/command.ts';
+import { Home } from '../support/home.ts';
 import { Recording } from './recording.ts';
 
 /** By command with its arguments. */

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, it } from 'vitest';
-import { Home } from '../commands/command.ts';
+import { Home } from '../support/home.ts';
 import { JsonOutput } from './json-output.ts';
 
 const output = new JsonOutput('json-output.ndjson');

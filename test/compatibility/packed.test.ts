@@ -2,7 +2,7 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { Home } from '../commands/command.ts';
+import { Home } from '../support/home.ts';
 
 const before = join(import.meta.dirname, 'state-616d8f1/state/etcd-wizard');
 const home = new Home();

@@ -3,7 +3,7 @@ import { cpSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { Home } from '../commands/command.ts';
+import { Home } from '../support/home.ts';
 import { Recording } from './recording.ts';
 
 const recording = new Recording<{ code: number | null; document: unknown }>('state-616d8f1/output.ndjson');

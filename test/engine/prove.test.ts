@@ -7,8 +7,8 @@ import { verifyRun } from '../../src/engine/prove.ts';
 import { recordHealthy } from '../../src/engine/record-healthy.ts';
 import { Link } from '../../src/health/link.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
-import { MemoryCluster } from '../commands/memory-cluster.ts';
 import { factsOf, healthyWorld } from '../plan/fixtures.ts';
+import { MemoryCluster } from '../support/memory-cluster.ts';
 import { formatOutcome, settle } from './outcome.ts';
 
 const cluster = new MemoryCluster();

@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { Home } from '../commands/command.ts';
+import { Home } from '../support/home.ts';
 
 const home = new Home();
 const HOSTS = 'hosts: [{ name: pi1, address: 10.0.11.1 }, { name: pi2, address: 10.0.21.1 }]';

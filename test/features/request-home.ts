@@ -10,8 +10,8 @@ import type { ConvergeRequest } from '../../src/runner/converge.ts';
 import type { OperationRequest } from '../../src/runner/run.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { controllerPaths } from '../../src/state/paths.ts';
-import { Home } from '../commands/command.ts';
 import { formatOutcome, settle } from '../engine/outcome.ts';
+import { Home } from '../support/home.ts';
 
 const HOSTS = 'hosts: [{ name: pi1, address: 10.0.11.1 }, { name: pi2, address: 10.0.21.1 }]';
 

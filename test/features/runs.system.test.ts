@@ -2,10 +2,10 @@
 import { appendFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, it } from 'vitest';
-import { LivingCluster, type Moment } from '../commands/living-cluster.ts';
 import { archive, elf, sumOf, usual } from '../engine/archive/fixtures.ts';
+import { FakeCluster, type Moment } from '../support/fake-cluster.ts';
 
-const cluster = new LivingCluster();
+const cluster = new FakeCluster();
 const { pi2, pi3 } = cluster.hosts;
 const RELEASE = 'etcd-v3.9.1-linux-arm64.tar.gz';
 const START = 'exec systemctl "$1"';

@@ -9,8 +9,8 @@ import { renderHealthPane } from '../../src/frontends/ink/draw.tsx';
 import { runWithFrontend } from '../../src/frontends/run.ts';
 import { detectCapabilities } from '../../src/terminal/capabilities.ts';
 import { fakeIo } from '../commands/app/fake-io.ts';
-import { Home } from '../commands/command.ts';
 import { pretendPlatform } from '../setup/platform.ts';
+import { Home } from '../support/home.ts';
 import { fakeTerminal } from '../terminal/fake-terminal.ts';
 import { livingSource } from '../terminal/fixtures/health.ts';
 

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { hasTerminal, play, type Step } from '../commands/terminal.ts';
 import { createFolder } from '../create-folder.ts';
+import { hasTerminal, play, type Step } from '../support/terminal.ts';
 import { buildFixtures } from '../terminal/build.ts';
 import { type PlainAnswers, walkWizard } from './scripted.ts';
 

@@ -2,12 +2,12 @@
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Home } from '../commands/command.ts';
-import { runningCluster } from '../commands/running.ts';
 import type { TestCluster } from '../health/cluster.ts';
 import { findEtcd } from '../setup/etcd.ts';
 import { must } from '../setup/process.ts';
 import { findServer } from '../setup/servers.ts';
+import { Home } from '../support/home.ts';
+import { runningCluster } from '../support/running-cluster.ts';
 
 const [etcd, patroni] = [await findEtcd('3.5'), await findServer('patroni')];
 

@@ -3,12 +3,12 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
-import { Home } from '../commands/command.ts';
-import { runningCluster } from '../commands/running.ts';
 import type { TestCluster } from '../health/cluster.ts';
 import { findEtcd } from '../setup/etcd.ts';
 import { must, start, waitFor } from '../setup/process.ts';
 import { findServer } from '../setup/servers.ts';
+import { Home } from '../support/home.ts';
+import { runningCluster } from '../support/running-cluster.ts';
 
 const [etcd, prometheus] = [await findEtcd('3.5'), await findServer('prometheus')];
 

@@ -6,7 +6,7 @@ import { verifyCluster } from '../../src/health/verify-cluster.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { DialError, type Transport } from '../../src/hosts/transport.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';
-import { MemoryEtcd } from '../commands/memory-etcd.ts';
+import { MemoryEtcd } from '../support/memory-etcd.ts';
 import { makeAuthority } from './cluster.ts';
 import { startFakeEtcd } from './fake-etcd.ts';
 import { type EtcdTls, plainServer } from './servers.ts';

@@ -11,7 +11,7 @@ import { type ConnectOptions, openTransport, openTransports } from '../../src/ho
 import type { DialError, Transport } from '../../src/hosts/transport.ts';
 import { createFolder } from '../create-folder.ts';
 import { pretendPlatform } from '../setup/platform.ts';
-import { MemoryHost } from './memory-host.ts';
+import { MemoryHost } from '../support/memory-host.ts';
 
 const home = createFolder();
 const at = (name: string) => join(home, name);

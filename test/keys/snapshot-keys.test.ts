@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { openKeys } from '../../src/keys/open.ts';
 import { SnapshotKeys } from '../../src/keys/snapshot-keys.ts';
-import { MemoryCluster } from '../commands/memory-cluster.ts';
 import { writeSnapshot } from '../etcd/database-file.ts';
+import { MemoryCluster } from '../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const NAME = 'lab-20261220T143005Z-r9-abababababab.db';

@@ -11,8 +11,8 @@ import { openProfile, ProfileStore } from '../../src/profile/store.ts';
 import type { ConvergeRequest } from '../../src/runner/converge.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { controllerPaths } from '../../src/state/paths.ts';
-import { Home } from '../commands/command.ts';
 import { leafSpec } from '../pki/certificates.ts';
+import { Home } from '../support/home.ts';
 
 const home = new Home();
 const environment = { HOME: home.path };

@@ -5,7 +5,7 @@ import type { CommandIo } from '../../src/frontends/io.ts';
 import { openProfile } from '../../src/profile/store.ts';
 import { withCaSource } from '../../src/runner/ca-source.ts';
 import { controllerPaths } from '../../src/state/paths.ts';
-import { MemoryCluster } from '../commands/memory-cluster.ts';
+import { MemoryCluster } from '../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const { pi1, pi2 } = cluster.hosts;

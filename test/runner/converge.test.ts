@@ -13,7 +13,7 @@ import type { ProfileFile } from '../../src/profile/schema.ts';
 import { openProfile } from '../../src/profile/store.ts';
 import { convergeOverSsh, loadSecretFiles } from '../../src/runner/converge.ts';
 import { controllerPaths } from '../../src/state/paths.ts';
-import { MemoryCluster } from '../commands/memory-cluster.ts';
+import { MemoryCluster } from '../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const environment = { HOME: cluster.path };

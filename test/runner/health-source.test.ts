@@ -6,7 +6,7 @@ import { buildConnectOptions } from '../../src/runner/connect-options.ts';
 import { SshTunnels } from '../../src/runner/health-source.ts';
 import { RequestHome } from '../features/request-home.ts';
 import { plainServer } from '../health/servers.ts';
-import { MemoryHost } from '../hosts/memory-host.ts';
+import { MemoryHost } from '../support/memory-host.ts';
 
 const home = new RequestHome();
 const host = new MemoryHost();

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { MemoryCluster } from '../commands/memory-cluster.ts';
+import { MemoryCluster } from '../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 

@@ -7,10 +7,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
 import { createCa } from '../../src/pki/ca.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
-import { hasTerminal, play } from '../commands/terminal.ts';
 import { findEtcd } from '../setup/etcd.ts';
 import { hasNodePackage } from '../setup/node-package.ts';
 import { guardEnvironment, must, run } from '../setup/process.ts';
+import { hasTerminal, play } from '../support/terminal.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const executable = join(root, `executables/linux-${process.arch}/etcd-wizard`);

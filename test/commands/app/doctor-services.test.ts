@@ -9,7 +9,7 @@ import type { AppCluster } from '../../../src/commands/try/start.ts';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import { getFix } from '../../../src/features/replay/requested-fix.ts';
-import { MemoryCluster } from '../memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
 const cluster = new MemoryCluster();

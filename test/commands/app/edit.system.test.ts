@@ -2,8 +2,8 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { BuiltHome } from '../command.ts';
-import { hasTerminal, play } from '../terminal.ts';
+import { BuiltHome } from '../../support/home.ts';
+import { hasTerminal, play } from '../../support/terminal.ts';
 
 const home = new BuiltHome();
 

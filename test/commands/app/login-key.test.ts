@@ -4,7 +4,7 @@ import { installLoginKey } from '../../../src/commands/app/login-key.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { AcceptedSecrets } from '../../../src/hosts/prompter.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
-import { HostedHome } from '../hosted-home.ts';
+import { HostedHome } from '../../support/hosted-home.ts';
 
 const home = new HostedHome(['pi1', 'pi2']);
 const { pi1, pi2 } = home.hosts;

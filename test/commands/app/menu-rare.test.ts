@@ -2,12 +2,12 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { Home } from '../command.ts';
-import { LivingCluster } from '../living-cluster.ts';
-import { MemoryEtcd } from '../memory-etcd.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
+import { Home } from '../../support/home.ts';
+import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 describe('for a cluster that runs', () => {
-  const cluster = new LivingCluster();
+  const cluster = new FakeCluster();
   beforeAll(() => cluster.run(['replay', 'lab', '--accept-new-host-keys', '--yes']), 120_000);
   /** The input ends at the first question, so that nothing changes. @returns the plan, or why there is none */
   const read = async (args: string[], input: string) => {

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { findEtcd } from '../../setup/etcd.ts';
 import { must } from '../../setup/process.ts';
-import { BuiltHome } from '../command.ts';
-import { hasTerminal, playIn, type Step } from '../terminal.ts';
+import { BuiltHome } from '../../support/home.ts';
+import { hasTerminal, playIn, type Step } from '../../support/terminal.ts';
 
 const binaries = await findEtcd('3.5');
 const home = new BuiltHome();

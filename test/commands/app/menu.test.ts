@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { HANDOFFS } from '../../../src/handoff/types.ts';
-import { Home } from '../command.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const draft = () => readFile(join(home.path, '.local/state/etcd-wizard/wizard-draft.json'), 'utf8').catch(() => '');

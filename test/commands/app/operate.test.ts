@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { checkOperation } from '../../../src/commands/app/operate.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
-import { Home } from '../command.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 

@@ -10,9 +10,9 @@ import { AcceptedSecrets } from '../../../src/hosts/prompter.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { makeAuthority } from '../../health/cluster.ts';
-import { LivingCluster, type Moment } from '../living-cluster.ts';
+import { FakeCluster, type Moment } from '../../support/fake-cluster.ts';
 
-const cluster = new LivingCluster();
+const cluster = new FakeCluster();
 const ANSIBLE = 'handoff ansible lab --out ansible';
 
 let built: Moment;

@@ -7,8 +7,8 @@ import { createAppServices } from '../../../src/commands/app/services.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { plainServer } from '../../health/servers.ts';
 import { process as etcdProcess, record } from '../../hosts/discovery/report.ts';
-import { HostedHome } from '../hosted-home.ts';
-import { listFacts } from '../living-facts.ts';
+import { listFacts } from '../../support/fake-facts.ts';
+import { HostedHome } from '../../support/hosted-home.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
 const home = new HostedHome(['pi1']);

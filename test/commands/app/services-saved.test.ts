@@ -8,7 +8,7 @@ import type { Interaction } from '../../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
 import type { WizardDraft } from '../../../src/wizard/types.ts';
 import { StoringVault } from '../../ca/vault/storing-vault.ts';
-import { MemoryCluster } from '../memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
 const cluster = new MemoryCluster();

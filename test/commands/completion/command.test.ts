@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Home } from '../command.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 

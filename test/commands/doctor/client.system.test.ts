@@ -16,7 +16,7 @@ import { shells } from '../../hosts/shells.ts';
 import { MISSING, MISSING_USERS, type SshdOptions, startSshd } from '../../hosts/sshd.ts';
 import { endWorld, makeWorld, type World } from '../../hosts/world.ts';
 import { findEtcd } from '../../setup/etcd.ts';
-import { Home } from '../command.ts';
+import { Home } from '../../support/home.ts';
 
 const binaries = await findEtcd('3.5');
 const home = new Home();

@@ -7,7 +7,7 @@ import type { Diagnosis } from '../../../src/doctor/types.ts';
 import { waitForQuorum } from '../../../src/health/wait.ts';
 import { makeAuthority, TestCluster } from '../../health/cluster.ts';
 import { findEtcd } from '../../setup/etcd.ts';
-import { Home } from '../command.ts';
+import { Home } from '../../support/home.ts';
 
 const binaries = await findEtcd('3.5');
 const home = new Home();

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
 import { rejected } from '../../doctor/reports/answer.ts';
-import { Home } from '../command.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const at = (name: string) => join(home.path, name);

@@ -8,7 +8,7 @@ import type { CommandIo } from '../../../src/frontends/io.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { createFolder } from '../../create-folder.ts';
 import { startFakeEtcd } from '../../health/fake-etcd.ts';
-import { MemoryHost } from '../../hosts/memory-host.ts';
+import { MemoryHost } from '../../support/memory-host.ts';
 
 const environment = { HOME: createFolder() };
 const paths = controllerPaths(environment);

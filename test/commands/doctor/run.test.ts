@@ -6,11 +6,11 @@ import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { createAppServices } from '../../../src/commands/app/services.ts';
 import type { Finding } from '../../../src/doctor/types.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
+import { FakeCluster, type Moment } from '../../support/fake-cluster.ts';
+import type { CommandOptions } from '../../support/home.ts';
 import { CAUTIOUS, fakeIo } from '../app/fake-io.ts';
-import type { CommandOptions } from '../command.ts';
-import { LivingCluster, type Moment } from '../living-cluster.ts';
 
-const cluster = new LivingCluster();
+const cluster = new FakeCluster();
 const state = new ClusterState(join(cluster.path, '.local/state/etcd-wizard'), 'lab');
 const run = (line: string, options: CommandOptions = {}) =>
   cluster.run(line.split(' '), { ...options, withoutTranscript: true });

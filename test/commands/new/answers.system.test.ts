@@ -2,8 +2,8 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { BuiltHome } from '../command.ts';
-import { hasTerminal, playIn } from '../terminal.ts';
+import { BuiltHome } from '../../support/home.ts';
+import { hasTerminal, playIn } from '../../support/terminal.ts';
 
 const home = new BuiltHome();
 const at = (name: string) => join(home.path, name);

@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { NEW_CLUSTER_RELEASE } from '../../../src/etcd/new-cluster-release.ts';
 import { ANSWERABLE_QUESTIONS, toFlagName } from '../../../src/wizard/preset-answers.ts';
 import { startMirror } from '../../engine/archive/mirror.ts';
-import { Home } from '../command.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const at = (name: string) => join(home.path, name);

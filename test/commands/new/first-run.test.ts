@@ -7,10 +7,10 @@ import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { createCluster } from '../../../src/commands/new/run.ts';
 import { getUnitName } from '../../../src/handoff/renewal-timer.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
+import { FakeCluster, type Moment } from '../../support/fake-cluster.ts';
 import { fakeIo } from '../app/fake-io.ts';
-import { LivingCluster, type Moment } from '../living-cluster.ts';
 
-const cluster = new LivingCluster();
+const cluster = new FakeCluster();
 const at = (name: string) => join(cluster.path, name);
 const PROFILE = at('.config/etcd-wizard/profiles/lab.yaml');
 const TIMER = at(`.config/systemd/user/${getUnitName('lab')}.timer`);

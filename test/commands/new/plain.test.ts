@@ -3,8 +3,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { StoringVault } from '../../ca/vault/storing-vault.ts';
-import { HostedHome } from '../hosted-home.ts';
-import { listFacts } from '../living-facts.ts';
+import { listFacts } from '../../support/fake-facts.ts';
+import { HostedHome } from '../../support/hosted-home.ts';
 
 const home = new HostedHome(['pi1']);
 const vault = new StoringVault();

@@ -5,8 +5,8 @@ import { afterEach, beforeEach, vi } from 'vitest';
 import { parseEnvironmentFile } from '../../../src/etcd/environment-file.ts';
 import { findFault } from '../../../src/sandbox/faults/index.ts';
 import { EmbeddedService } from '../../../src/sandbox/supervisor.ts';
-import { HostedHome } from '../hosted-home.ts';
-import { MemoryEtcd } from '../memory-etcd.ts';
+import { HostedHome } from '../../support/hosted-home.ts';
+import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 const VERSION = '3.9.1';
 const FAULTS = ['member-down', 'client-without-certificate'].map(findFault);

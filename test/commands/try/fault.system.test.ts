@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../../src/sandbox/faults/index.ts';
 import { findEtcd } from '../../setup/etcd.ts';
-import { BuiltHome } from '../command.ts';
+import { BuiltHome } from '../../support/home.ts';
 
 const binaries = await findEtcd('3.5');
 const home = new BuiltHome();

@@ -1,7 +1,7 @@
 /** `try --fault` before anything is started. After a change: npx vitest run test/commands/try/fault.test.ts -u */
 import { expect, it, vi } from 'vitest';
 import { pretendPlatform } from '../../setup/platform.ts';
-import { Home } from '../command.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 

@@ -4,7 +4,7 @@ import type { EmbeddedCluster } from '../../../src/commands/try/cluster.ts';
 import { injectAndSettle } from '../../../src/commands/try/inject-fault.ts';
 import type { Fault } from '../../../src/sandbox/faults/fault.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
-import { Home } from '../command.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 

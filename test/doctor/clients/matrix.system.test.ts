@@ -1,9 +1,9 @@
 /** A fixed part of the matrix that `npm run bench -- clients` runs in full. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { Home } from '../../commands/command.ts';
 import { findEtcd } from '../../setup/etcd.ts';
 import { findServer } from '../../setup/servers.ts';
+import { Home } from '../../support/home.ts';
 import { Certificates } from './certificates.ts';
 import { FAULTS, type Fault } from './faults.ts';
 import { listMisses, tryFault } from './matrix.ts';

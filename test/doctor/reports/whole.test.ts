@@ -8,7 +8,7 @@ import { diagnose } from '../../../src/doctor/diagnose.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
 import { buildReportSections } from '../../../src/doctor/render.ts';
 import { formatDiagnosis } from '../../../src/frontends/doctor-text.ts';
-import { Home } from '../../commands/command.ts';
+import { Home } from '../../support/home.ts';
 import { type Break, broken, down, put, replaceCertificate } from '../rules/break.ts';
 import { rejected, report, zap } from './answer.ts';
 import { writeBriefly } from './brief.ts';

@@ -6,8 +6,8 @@ import { importClient } from '../../../src/engine/apply/requests.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
 import type { IssuedLeaf } from '../../../src/pki/types.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
-import { Home } from '../../commands/command.ts';
 import { makeAuthority } from '../../health/cluster.ts';
+import { Home } from '../../support/home.ts';
 import { settle } from '../outcome.ts';
 
 const home = new Home();

@@ -6,8 +6,8 @@ import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { copySnapshot, publishCopy } from '../../../src/engine/snapshot/copy.ts';
 import { EndpointClient } from '../../../src/health/endpoint.ts';
 import type { TlsCredentials } from '../../../src/pki/types.ts';
-import { MemoryEtcd } from '../../commands/memory-etcd.ts';
 import { makeAuthority } from '../../health/cluster.ts';
+import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 let server: { cert: string; key: string };
 let credentials: TlsCredentials;

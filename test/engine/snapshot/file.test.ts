@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { inspectSnapshotFile, readSnapshotFile } from '../../../src/engine/snapshot/file.ts';
-import { MemoryEtcd } from '../../commands/memory-etcd.ts';
+import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 let folder: string;
 const whole = new MemoryEtcd(() => {}).formatSnapshot();

@@ -7,10 +7,10 @@ import { EndpointClient } from '../../../src/health/endpoint.ts';
 import { EndpointError } from '../../../src/health/failure.ts';
 import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
 import type { RunEvent } from '../../../src/plan/events.ts';
-import { MemoryEtcd } from '../../commands/memory-etcd.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { RequestHome } from '../../features/request-home.ts';
 import { answeringHost } from '../../hosts/answering-host.ts';
+import { MemoryEtcd } from '../../support/memory-etcd.ts';
 import { settle } from '../outcome.ts';
 
 const home = new RequestHome();

@@ -3,9 +3,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
 import { encodeMessage } from '../../../src/health/protobuf.ts';
-import { HostedHome } from '../../commands/hosted-home.ts';
 import { answerCall, etcdServer, type Running, STATUS } from '../../health/servers.ts';
 import { process, record, text, unit } from '../../hosts/discovery/report.ts';
+import { HostedHome } from '../../support/hosted-home.ts';
 
 const ADDRESSES = { pi1: '127.0.0.1', pi2: '127.0.0.2' };
 type Name = keyof typeof ADDRESSES;

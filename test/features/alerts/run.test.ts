@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { Home } from '../../commands/command.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const PROFILE = `schemaVersion: 1

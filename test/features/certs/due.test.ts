@@ -1,7 +1,7 @@
 /** `certs renew --due`, as timers run it, while no certificate is due; and `certs rotate-ca --to` before it reaches a host. */
 import { expect, it } from 'vitest';
 import { createCa } from '../../../src/pki/ca.ts';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster([]);
 const DUE = 'certs renew ./lab.yaml --due';

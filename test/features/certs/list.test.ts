@@ -3,7 +3,7 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster(['root', 'backup']);
 const { pi1, pi2 } = cluster.hosts;

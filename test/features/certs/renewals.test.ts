@@ -4,10 +4,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ClusterState } from '../../../src/state/cluster.ts';
-import type { CommandOptions } from '../../commands/command.ts';
-import { LivingCluster, type Moment } from '../../commands/living-cluster.ts';
+import { FakeCluster, type Moment } from '../../support/fake-cluster.ts';
+import type { CommandOptions } from '../../support/home.ts';
 
-const cluster = new LivingCluster();
+const cluster = new FakeCluster();
 const at = (name: string) => join(cluster.path, name);
 const state = new ClusterState(at('.local/state/etcd-wizard'), 'lab');
 const run = (line: string, options: CommandOptions = {}) =>

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createCsr } from '../../../src/pki/leaf.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
-import { Home } from '../../commands/command.ts';
 import { leafSpec } from '../../pki/certificates.ts';
 import { Desk, type DeskCa } from '../../state/requests/desk.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const at = (...names: string[]) => join(home.path, ...names);

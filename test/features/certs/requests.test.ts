@@ -7,8 +7,8 @@ import { createCsr } from '../../../src/pki/leaf.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { CA, signBy } from '../../ca/vault/canned-vault.ts';
 import { fakeIo } from '../../commands/app/fake-io.ts';
-import { HostedHome } from '../../commands/hosted-home.ts';
 import { leafSpec, makeCertificate, NOW, rootSpec } from '../../pki/certificates.ts';
+import { HostedHome } from '../../support/hosted-home.ts';
 
 const home = new HostedHome([]);
 const at = (name: string) => join(home.path, name);

@@ -5,9 +5,9 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { createCa, openCa } from '../../../src/pki/ca.ts';
 import { createAuthority } from '../../../src/pki/signing-authority.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
-import { Home } from '../../commands/command.ts';
 import { leafSpec } from '../../pki/certificates.ts';
 import { openssl } from '../../pki/openssl.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const at = (name: string) => join(home.path, name);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { toPem } from '../../../src/pki/pem.ts';
 import { openPkcs12 } from '../../../src/pki/pkcs12-reader.ts';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const at = (name: string) => join(cluster.path, name);

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createCa } from '../../../src/pki/ca.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
-import { Home } from '../../commands/command.ts';
 import { MISSING, startSshd } from '../../hosts/sshd.ts';
 import { endWorld, makeWorld } from '../../hosts/world.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const at = (...names: string[]) => join(home.path, ...names);

@@ -5,8 +5,8 @@ import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { setUpChosenTimer } from '../../../src/features/certs/timer.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const { pi2 } = cluster.hosts;

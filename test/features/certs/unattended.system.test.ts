@@ -7,8 +7,8 @@ import { createAuthority } from '../../../src/pki/signing-authority.ts';
 import { listLeafSpecs } from '../../../src/plan/leaves.ts';
 import { parseProfile } from '../../../src/profile/parse.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
-import { Home } from '../../commands/command.ts';
 import { run } from '../../setup/process.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const at = (...names: string[]) => join(home.path, ...names);

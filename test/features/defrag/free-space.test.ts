@@ -3,8 +3,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { freeSpace, type SpaceTarget } from '../../../src/features/defrag/free-space.ts';
 import { withAllMembers } from '../../../src/features/defrag/members.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
-import { MemoryEtcd } from '../../commands/memory-etcd.ts';
 import { credentialsOf, makeAuthority } from '../../health/cluster.ts';
+import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 const NAMES = ['m1', 'm2', 'new'];
 const GIB = 2 ** 30;

@@ -1,6 +1,6 @@
 /** `defrag` on a cluster in memory: plan, work, and what fills the database. */
 import { beforeEach, expect, it, vi } from 'vitest';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const { etcd } = cluster;

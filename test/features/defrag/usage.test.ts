@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { formatPrefix, getPrefix, readUsage } from '../../../src/features/defrag/usage.ts';
 import { EndpointClient } from '../../../src/health/endpoint.ts';
-import { MemoryEtcd } from '../../commands/memory-etcd.ts';
 import { makeAuthority } from '../../health/cluster.ts';
+import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 it.each([
   ['/registry/pods/default/web', '/registry/pods/'],

@@ -6,10 +6,10 @@ import { type DrillReport, pauseMember, tryRenewal, tryRestore } from '../../../
 import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
 import type { ExecOptions } from '../../../src/hosts/transport.ts';
 import { listLeafSpecs } from '../../../src/plan/leaves.ts';
-import { MemoryEtcd } from '../../commands/memory-etcd.ts';
 import { formatOutcome, settle } from '../../engine/outcome.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { answeringHost } from '../../hosts/answering-host.ts';
+import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 type Answer = Parameters<typeof answeringHost>[1];
 type Step = (context: ApplyContext, action: never, report: DrillReport) => Promise<void>;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createAppServices } from '../../../src/commands/app/services.ts';
 import { fakeIo } from '../../commands/app/fake-io.ts';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster(['root', 'patroni']);
 

@@ -1,8 +1,8 @@
 /** `handoff … --install` for programs that use etcd: what it says, and what it writes to their hosts. */
 import { beforeEach, expect, it } from 'vitest';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { plainServer, respond } from '../../health/servers.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster(['root', 'patroni']);
 const { other } = cluster.hosts;

@@ -1,7 +1,7 @@
 /** `handoff etcdctl --install`: the script for login shells on members, and the files of a user there. */
 import { beforeEach, expect, it } from 'vitest';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
-import type { MemoryFile } from '../../hosts/memory-host.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
+import type { MemoryFile } from '../../support/memory-host.ts';
 
 const cluster = new MemoryCluster();
 const { pi1, pi2 } = cluster.hosts;

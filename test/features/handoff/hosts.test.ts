@@ -1,6 +1,6 @@
 /** `handoff dns --install-hosts`: the block in /etc/hosts of the members. */
 import { beforeEach, expect, it } from 'vitest';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const { pi1, pi2 } = cluster.hosts;

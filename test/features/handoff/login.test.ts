@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { EndpointClient } from '../../../src/health/endpoint.ts';
 import { encodeMessage, Message } from '../../../src/health/protobuf.ts';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster(['root', 'patroni']);
 /** The role that marks users whose password a replay has made. */

@@ -1,6 +1,6 @@
 /** `handoff` without `--install`: what it prints, after a check of the members from here. */
 import { expect, it } from 'vitest';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster(['root', 'patroni']);
 const show = (line: string) => cluster.show(line.replace(' ', ' ./lab.yaml ').replace(/^/, 'handoff '));

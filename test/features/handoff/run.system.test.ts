@@ -3,11 +3,11 @@ import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { Home } from '../../commands/command.ts';
-import { runningCluster } from '../../commands/running.ts';
 import type { TestCluster } from '../../health/cluster.ts';
 import { findEtcd } from '../../setup/etcd.ts';
 import { run } from '../../setup/process.ts';
+import { Home } from '../../support/home.ts';
+import { runningCluster } from '../../support/running-cluster.ts';
 
 const home = new Home();
 const at = (name: string) => join(home.path, name);

@@ -3,7 +3,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { ClusterHealth } from '../../../src/health/types.ts';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const { etcd, hosts } = cluster;

@@ -8,7 +8,7 @@ import type { CommandIo } from '../../../src/frontends/io.ts';
 import { readProfile } from '../../../src/profile/read.ts';
 import { isPacked, openCluster, type PackedCluster, sealCluster } from '../../../src/state/pack.ts';
 import { rebuildCommand } from '../../../src/state/rebuild-command.ts';
-import { Home } from '../../commands/command.ts';
+import { Home } from '../../support/home.ts';
 
 const saved = join(import.meta.dirname, '../../compatibility/state-616d8f1');
 const state = '.local/state/etcd-wizard/homelab';

@@ -2,8 +2,8 @@
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster(['root', 'backup']);
 const at = (name: string) => join(cluster.path, name);

@@ -2,9 +2,9 @@
 import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Home } from '../../commands/command.ts';
 import { must } from '../../setup/process.ts';
 import { findRestic } from '../../setup/restic.ts';
+import { Home } from '../../support/home.ts';
 
 const restic = await findRestic('bookworm');
 const NAME = 'homelab-pi1-20261220T143000Z-r7-0123456789ab.db';

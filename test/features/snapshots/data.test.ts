@@ -2,7 +2,7 @@
 import { chmod, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const { etcd } = cluster;

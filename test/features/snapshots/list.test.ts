@@ -1,7 +1,7 @@
 /** `snapshot list` and `snapshot schedule` on hosts in memory. */
 import { beforeEach, expect, it } from 'vitest';
 import { READ_COPIES_ON_HOST } from '../../../src/hosts/scripts/copies.ts';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const { pi1, pi2 } = cluster.hosts;

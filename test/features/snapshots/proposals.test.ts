@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { findSnapshots, openSnapshot } from '../../../src/features/snapshots/proposals.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
-import { MemoryCluster } from '../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 

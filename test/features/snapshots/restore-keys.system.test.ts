@@ -3,11 +3,11 @@ import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EndpointClient } from '../../../src/health/endpoint.ts';
-import { Home } from '../../commands/command.ts';
-import { runningCluster } from '../../commands/running.ts';
 import type { TestCluster } from '../../health/cluster.ts';
 import { storedObject } from '../../keys/fixtures.ts';
 import { type EtcdVersion, findEtcd } from '../../setup/etcd.ts';
+import { Home } from '../../support/home.ts';
+import { runningCluster } from '../../support/running-cluster.ts';
 
 const versions: EtcdVersion[] = ['3.4', '3.5'];
 const binaries = new Map(

@@ -7,8 +7,8 @@ import type { CommandIo } from '../../../src/frontends/io.ts';
 import { ProfileStore } from '../../../src/profile/store.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
-import { Home } from '../../commands/command.ts';
 import { startMirror } from '../../engine/archive/mirror.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const environment = { HOME: home.path };

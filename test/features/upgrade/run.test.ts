@@ -3,8 +3,8 @@ import { readdir } from 'node:fs/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ErrorCode, WizardError } from '../../../src/base/errors.ts';
 import { buildRequest, type UpgradeOptions } from '../../../src/features/upgrade/run.ts';
-import { MemoryEtcd } from '../../commands/memory-etcd.ts';
 import { settle } from '../../engine/outcome.ts';
+import { MemoryEtcd } from '../../support/memory-etcd.ts';
 import { type FakeEnd, RequestHome, runAround } from '../request-home.ts';
 
 const home = new RequestHome();

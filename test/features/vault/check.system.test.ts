@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeVault, type UnderTest, vaultBinary, vaultUnderTest } from '../../ca/vault/under-test.ts';
-import { Home } from '../../commands/command.ts';
 import { startNewVault } from '../../setup/vault.ts';
+import { Home } from '../../support/home.ts';
 
 const home = new Home();
 let vault: UnderTest;

@@ -3,8 +3,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { CannedVault, type Replies, ROLE } from '../../ca/vault/canned-vault.ts';
-import { HostedHome } from '../../commands/hosted-home.ts';
 import { NOW } from '../../pki/certificates.ts';
+import { HostedHome } from '../../support/hosted-home.ts';
 
 const home = new HostedHome([]);
 const vault = new CannedVault();

@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { StoringVault } from '../../ca/vault/storing-vault.ts';
-import { HostedHome } from '../../commands/hosted-home.ts';
+import { HostedHome } from '../../support/hosted-home.ts';
 
 export class VaultHome extends HostedHome<never> {
   readonly vault = new StoringVault();

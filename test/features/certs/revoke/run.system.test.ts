@@ -12,7 +12,7 @@ import { inspectCertificate } from '../../../../src/pki/certificate.ts';
 import { createAuthority } from '../../../../src/pki/signing-authority.ts';
 import type { IssuedLeaf } from '../../../../src/pki/types.ts';
 import { ClusterState } from '../../../../src/state/cluster.ts';
-import { Home } from '../../../commands/command.ts';
+import { Home } from '../../../support/home.ts';
 
 const asked: { options: ConvergeOptions | undefined } = { options: undefined };
 vi.mock('../../../../src/engine/converge.ts', async (load) => ({

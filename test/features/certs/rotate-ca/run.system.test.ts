@@ -5,7 +5,7 @@ import { expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import type * as Converge from '../../../../src/engine/converge.ts';
 import type { ConvergeOptions } from '../../../../src/engine/options.ts';
-import { Home } from '../../../commands/command.ts';
+import { Home } from '../../../support/home.ts';
 
 vi.mock('../../../../src/engine/converge.ts', async (load) => ({
   ...(await load<typeof Converge>()),

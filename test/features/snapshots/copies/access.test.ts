@@ -11,7 +11,7 @@ import LOGIN_KEY_SCRIPT from '../../../../src/hosts/scripts/login-key.sh';
 import type { RunContext } from '../../../../src/plan/interaction.ts';
 import { openProfile } from '../../../../src/profile/store.ts';
 import { controllerPaths } from '../../../../src/state/paths.ts';
-import { MemoryCluster } from '../../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();
 const { pi1, pi2, other } = cluster.hosts;

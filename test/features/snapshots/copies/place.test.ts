@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { resolveCopyPlace } from '../../../../src/features/snapshots/copies/place.ts';
-import { Home } from '../../../commands/command.ts';
+import { Home } from '../../../support/home.ts';
 
 const home = new Home();
 const resolve = (typed: string) => resolveCopyPlace(typed, { HOME: home.path });

@@ -3,7 +3,7 @@ import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { READ_COPIES_ON_HOST } from '../../../../src/hosts/scripts/copies.ts';
-import { MemoryCluster } from '../../../commands/memory-cluster.ts';
+import { MemoryCluster } from '../../../support/memory-cluster.ts';
 
 const NAME = 'lab-pi1-20261220T143000Z-r9-0123456789ab.db';
 const PLACE = 'ssh://backup@nas.home/srv';

@@ -3,8 +3,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { buildRequest, type RestoreOptions, restoreFromFile } from '../../../../src/features/snapshots/restore/run.ts';
-import { MemoryEtcd } from '../../../commands/memory-etcd.ts';
 import { settle } from '../../../engine/outcome.ts';
+import { MemoryEtcd } from '../../../support/memory-etcd.ts';
 import { RequestHome, runAround } from '../../request-home.ts';
 
 const home = new RequestHome();

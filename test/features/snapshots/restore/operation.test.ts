@@ -6,9 +6,9 @@ import { expect, it } from 'vitest';
 import type { ApplyContext } from '../../../../src/engine/options.ts';
 import { createRestore } from '../../../../src/features/snapshots/restore/operation.ts';
 import type { Transport } from '../../../../src/hosts/transport.ts';
-import { Home } from '../../../commands/command.ts';
 import { profileOf } from '../../../etcd/fixtures.ts';
 import { answeringHost } from '../../../hosts/answering-host.ts';
+import { Home } from '../../../support/home.ts';
 import { RESTORE } from './request.ts';
 
 const home = new Home();

@@ -9,9 +9,9 @@ import { formatPlan } from '../../../../src/plan/render.ts';
 import { openProfile } from '../../../../src/profile/store.ts';
 import { ClusterState } from '../../../../src/state/cluster.ts';
 import { controllerPaths } from '../../../../src/state/paths.ts';
-import { Home } from '../../../commands/command.ts';
-import { MemoryEtcd } from '../../../commands/memory-etcd.ts';
 import { healthyWorld, newWorld } from '../../../plan/fixtures.ts';
+import { Home } from '../../../support/home.ts';
+import { MemoryEtcd } from '../../../support/memory-etcd.ts';
 import { planOperation } from '../../plans.ts';
 
 const home = new Home();

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { must, waitFor } from '../setup/process.ts';
-import type { BuiltHome } from './command.ts';
+import type { BuiltHome } from './home.ts';
 
 export const hasTerminal = spawnSync('tmux', ['-V']).status === 0;
 

@@ -2,7 +2,7 @@
 import { CURRENT, getProgramLink, PROGRAM_FOLDER } from '../../src/etcd/release.ts';
 import type { FactRecord } from '../../src/hosts/facts-lines.ts';
 import { process as etcdProcess, record } from '../hosts/discovery/report.ts';
-import type { MemoryHost } from '../hosts/memory-host.ts';
+import type { MemoryHost } from './memory-host.ts';
 
 interface HostState {
   name: string;

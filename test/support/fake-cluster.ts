@@ -18,10 +18,10 @@ import {
 } from '../../src/etcd/release.ts';
 import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
-import type { Answer, MemoryHost, Request } from '../hosts/memory-host.ts';
+import { listFacts } from './fake-facts.ts';
 import { HostedHome } from './hosted-home.ts';
-import { listFacts } from './living-facts.ts';
 import { MemoryEtcd } from './memory-etcd.ts';
+import type { Answer, MemoryHost, Request } from './memory-host.ts';
 
 const NAMES = ['pi1', 'pi2', 'pi3', 'pi4'] as const;
 type Name = (typeof NAMES)[number];
@@ -46,7 +46,7 @@ export interface Moment {
   running: readonly Name[];
 }
 
-export class LivingCluster extends HostedHome<Name> {
+export class FakeCluster extends HostedHome<Name> {
   protected override readonly kinds = /^(?:[✓✗] (?:done|failed) +|([✓…] \w+ +|))(.*)/;
   readonly etcd = new MemoryEtcd((member, call) => this.#note(member, call));
   /** Versions of etcd's package. */

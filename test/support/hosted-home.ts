@@ -1,7 +1,7 @@
 /** What a user sees of a command on hosts in memory: output, messages, exit code, changes on the hosts. */
 import { afterAll, beforeAll, vi } from 'vitest';
-import { MemoryHost } from '../hosts/memory-host.ts';
-import { type CommandOptions, Home } from './command.ts';
+import { type CommandOptions, Home } from './home.ts';
+import { MemoryHost } from './memory-host.ts';
 import { HOST_MESSAGES, nameValues, sortByHost } from './transcript.ts';
 
 export class HostedHome<Name extends string> extends Home {

@@ -5,7 +5,7 @@ import { ClusterState } from '../../src/state/cluster.ts';
 import { TestCluster } from '../health/cluster.ts';
 import { leafSpec } from '../pki/certificates.ts';
 import { waitFor } from '../setup/process.ts';
-import type { Home } from './command.ts';
+import type { Home } from './home.ts';
 
 /** Writes `lab.yaml` into the home and waits until all members serve. @param clients common names */
 export async function runningCluster(home: Home, etcd: string, clients: readonly string[]): Promise<TestCluster> {
