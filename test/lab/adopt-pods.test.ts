@@ -4,16 +4,17 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { etcdBinaries } from '../setup/etcd.ts';
 import { must } from '../setup/process.ts';
-import { hasKubelet, installKubelet } from './kubelet.ts';
+import { editManifest, hasKubelet, installKubelet } from './kubelet.ts';
 import { Lab } from './lab.ts';
 
 let lab: Lab;
 const PKI = '/etc/kubernetes/pki/etcd';
 const MAKE_CA = `umask 077; mkdir -p ${PKI} && cd ${PKI} && openssl req -x509 -newkey rsa:2048 -nodes -days 3650 -subj /CN=etcd-ca \
   -keyout ca.key -out ca.crt -addext keyUsage=critical,digitalSignature,keyEncipherment,keyCertSign && chmod 644 ca.crt`;
+const REMOVE_MARKS = `-e '/^# Written by etcd-wizard/d' -e "s,/etc/kubernetes/etcd-wizard,$PWD,"`;
 /** Also moves the kubelet's configuration to where Kubernetes' guide has it. */
 const FORGET = `cd /etc/systemd/system/kubelet.service.d && mv /etc/kubernetes/etcd-wizard/kubelet.yaml kubelet.yaml
-  sed -i -e '/^# Written by etcd-wizard/d' -e "s,/etc/kubernetes/etcd-wizard,$PWD," /etc/kubernetes/manifests/etcd.yaml kubelet.yaml *.conf
+  sed -i ${REMOVE_MARKS} kubelet.yaml *.conf && ${editManifest(REMOVE_MARKS)}
   rm -r /etc/kubernetes/etcd-wizard /var/backups/etcd-wizard; systemctl daemon-reload; systemctl restart kubelet`;
 const STOP_CONTAINER = `mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd-wizard/
   while grep -qsx etcd /proc/[0-9]*/comm; do sleep 0.5; done

@@ -6,7 +6,7 @@ import { type Authority, makeAuthority } from '../health/cluster.ts';
 import { etcdBinaries } from '../setup/etcd.ts';
 import { must, waitFor } from '../setup/process.ts';
 import type { Host } from './host.ts';
-import { hasKubelet, installKubelet, makeNode } from './kubelet.ts';
+import { editManifest, hasKubelet, installKubelet, makeNode } from './kubelet.ts';
 import { Lab } from './lab.ts';
 import { labTransport } from './transport.ts';
 
@@ -324,7 +324,7 @@ spec:
     expect(lines.some(({ message }) => /serving client/.test(message))).toBe(true);
     expect(await watchPlainClient(3)).toContain('connects without TLS');
     // An image that is not there: the kubelet's own log tells.
-    await at.sh(`sed -i 's/registry.k8s.io/nowhere.home/' /etc/kubernetes/manifests/etcd.yaml`);
+    await at.sh(editManifest("'s/registry.k8s.io/nowhere.home/'"));
     await waitFor('the end', async () => (await at.exec('pgrep -x etcd')).code !== 0, 30_000, 200);
     const without = await gather(3);
     expect(without.member.notRunning?.manager).toBe('static pod: /etc/kubernetes/manifests/etcd.yaml');

@@ -13,6 +13,9 @@ const programs = await findKubernetes();
 /** Tests that need one are skipped without. */
 export const hasKubelet = programs !== undefined;
 
+export const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
+const MANIFEST_COPY = '/etc/kubernetes/etcd.yaml.edited';
+
 const HELP = `#!/bin/sh
 [ -e /dev/kmsg ] && exit
 ln -s /dev/null /dev/kmsg
@@ -99,6 +102,13 @@ export async function installKubelet(host: Host, image: string, { node = false }
     systemctl -q enable kubelet && systemctl start kubelet`,
   );
 }
+
+/**
+ * A command that edits etcd's manifest with sed. `sed -i` would put its temporary file beside the manifest, where the kubelet
+ * may read it as the same pod, and stop that pod when the file is renamed.
+ */
+export const editManifest = (expressions: string): string =>
+  `cp -p ${MANIFEST} ${MANIFEST_COPY} && sed -i ${expressions} ${MANIFEST_COPY} && mv ${MANIFEST_COPY} ${MANIFEST}`;
 
 /** The kubelet's configuration and drop-in as kubeadm leaves them; its next start is with them. */
 export async function makeNode(host: Host): Promise<void> {

@@ -8,12 +8,11 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { etcdBinaries } from '../setup/etcd.ts';
 import { findKubernetes } from '../setup/kubernetes.ts';
 import { must, waitFor } from '../setup/process.ts';
-import { hasKubelet, installKubelet, makeNode } from './kubelet.ts';
+import { editManifest, hasKubelet, installKubelet, MANIFEST, makeNode } from './kubelet.ts';
 import { Lab } from './lab.ts';
 
 const WATCHED = ['/etc/kubernetes', '/etc/systemd/system', '/etc/etcd', '/var/backups', '/run/etcd-wizard.lock'];
 const PKI = '/etc/kubernetes/pki';
-const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 const DROP_IN = '/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf';
 
 describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', () => {
@@ -145,7 +144,7 @@ describe.skipIf(!hasKubelet)('guide 003 with etcd on the control-plane hosts', (
 
     beforeAll(async () => {
       // Nothing tells it from kubeadm's own any more, and this profile knows nothing of it.
-      await each(`rm -r /etc/kubernetes/etcd-wizard && sed -i '/^#/d' ${MANIFEST}`);
+      await each(`rm -r /etc/kubernetes/etcd-wizard && ${editManifest("'/^#/d'")}`);
       other = join(lab.controller.home, 'other.yaml');
       await writeFile(other, text.replace('name: masters-stacked', 'name: another'));
       const healthy = async () => (await lab.run(['health', profile, '--once'])).code === 0;
