@@ -1,19 +1,18 @@
 /** Opens SSH connections to all hosts of a profile at once. Only this file loads ssh2, on first use. */
 
 import { setMaxListeners } from 'node:events';
-import type { Client } from 'ssh2';
 import { asWizardError, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import type { ProfileHost } from '../profile/schema.ts';
+import { BastionPool, listBastions } from './bastions.ts';
 import { wrapClient } from './channel.ts';
-import { DIRECT, openConnection, type Route, type Session } from './connection.ts';
-import { dialThrough } from './dial.ts';
+import type { Session } from './connection.ts';
 import { HostKeys } from './host-keys.ts';
 import { Identities } from './identities.ts';
 import { type AcceptedSecrets, Prompter } from './prompter.ts';
 import { SshTransport } from './ssh.ts';
 import type { ProgramLogin } from './ssh-program.ts';
-import { formatEndpoint, parseHop, resolveTarget, type SshTarget, type TargetOptions } from './ssh-target.ts';
+import { resolveTarget, type SshTarget, type TargetOptions } from './ssh-target.ts';
 import type { ConnectQuestions, Transport } from './transport.ts';
 
 export interface ConnectOptions extends TargetOptions {
@@ -66,17 +65,6 @@ export async function openTransports(
 export const openTransport = async (host: ConnectHost, options: ConnectOptions): Promise<Transport> =>
   (await createConnector(options))(host);
 
-interface Connected {
-  client: Client;
-  release: () => Promise<void>;
-}
-
-interface Bastion {
-  connected: Promise<Connected>;
-  users: number;
-  release: () => Promise<void>;
-}
-
 type Open = (host: ConnectHost, resolving?: Promise<SshTarget>) => Promise<SshTransport>;
 
 async function createConnector(options: ConnectOptions): Promise<Open> {
@@ -96,76 +84,34 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
     keepaliveMs: options.keepaliveMs ?? 10_000,
     onWait: options.onWait ?? (() => undefined),
   };
-  const bastions = new Map<string, Bastion>();
-
-  const connect = async (target: SshTarget, chain: readonly SshTarget[]): Promise<Connected> => {
-    const last = chain.at(-1);
-    if (last === undefined)
-      return { client: await openConnection(target, session, DIRECT), release: async () => undefined };
-    const bastion = share(last, chain.slice(0, -1));
-    const release = runOnce(bastion.release);
-    try {
-      const { client } = await bastion.connected.catch((thrown: unknown) => {
-        throw toHostError(target, last.host, asWizardError(thrown));
-      });
-      const route: Route = {
-        bastion: last.host,
-        dial: (hostname, port, limits) => dialThrough(client, hostname, port, limits.timeoutMs, limits.signal),
-      };
-      return { client: await openConnection(target, session, route), release };
-    } catch (thrown) {
-      await release();
-      throw thrown;
-    }
-  };
-
-  /** Shares one connection to a bastion, which closes with its last user. */
-  const share = (target: SshTarget, chain: readonly SshTarget[]): Bastion => {
-    const key = [...chain, target].map((each) => `${each.user}@${formatEndpoint(each)}`).join(',');
-    const known = bastions.get(key);
-    if (known) {
-      known.users++;
-      return known;
-    }
-    const connected = connect(target, chain);
-    const bastion: Bastion = {
-      connected,
-      users: 1,
-      release: async () => {
-        if (--bastion.users > 0) return;
-        bastions.delete(key);
-        const opened = await connected.catch(() => undefined); // its users have reported the failure
-        opened?.client.end();
-        await opened?.release();
-      },
-    };
-    bastions.set(key, bastion);
-    return bastion;
-  };
+  const bastions = new BastionPool(session);
 
   const open = async (name: string, target: SshTarget): Promise<SshTransport> => {
-    const { client, release } = await connect(target, await listBastions(target, options));
+    const { client, release } = await bastions.connect(target, await listBastions(target, options));
     report(name, 'connected', `${target.user}@${target.hostname}`);
     client.once('close', () => onEnd?.(name));
     return new SshTransport(wrapClient(client), target, { prompter, sudoPassword, onClose: release });
   };
 
-  /** The ssh program has its turn before the user is asked for a password. */
+  /** Tries the ssh program before it asks the user for a password. */
   const openByAnyKey = async ({ name, address, ssh }: ConnectHost, target: SshTarget): Promise<SshTransport> => {
     const login: ProgramLogin = {
-      ...{ target, environment: options.environment, signal, ownKnownHosts: options.ownKnownHosts },
+      target,
+      signal,
+      environment: options.environment,
+      ownKnownHosts: options.ownKnownHosts,
       query: { alias: ssh.host ?? address, user: ssh.user, port: ssh.port },
       identityFile: ssh.identityFile,
       jump: ssh.jump,
       acceptNewHostKeys: options.acceptNewHostKeys,
       onWait: (reason) => session.onWait(name, reason),
     };
-    let special: Promise<boolean> | undefined;
+    let hasSshOnlyKey: Promise<boolean> | undefined;
     const prompts = {
       areHeldBack: false,
       mustWait: () => {
-        special ??= import('./ssh-program.ts').then(({ hasKeyForSshAlone }) => hasKeyForSshAlone(login));
-        return special;
+        hasSshOnlyKey ??= import('./ssh-program.ts').then(({ hasKeyForSshAlone }) => hasKeyForSshAlone(login));
+        return hasSshOnlyKey;
       },
     };
     try {
@@ -180,10 +126,10 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
         return new SshTransport(connection, target, { prompter, sudoPassword, onClose: async () => undefined });
       } catch (failure) {
         if (failure instanceof WizardError) throw failure;
-        const said = t`ssh itself says: ${(failure as Error).message}`;
-        if (!prompts.areHeldBack) throw withReason(refusal, said);
+        const reason = t`ssh itself says: ${(failure as Error).message}`;
+        if (!prompts.areHeldBack) throw withReason(refusal, reason);
         return await open(name, target).catch((again: unknown) => {
-          throw withReason(asWizardError(again), said);
+          throw withReason(asWizardError(again), reason);
         });
       }
     }
@@ -203,55 +149,5 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
   };
 }
 
-/** Bastions in the order of connection. @throws WizardError `bad-input` for a loop */
-async function listBastions(target: SshTarget, options: TargetOptions): Promise<SshTarget[]> {
-  const chain: SshTarget[] = [];
-  let behind = target;
-  let jump = [...target.jump];
-  for (let hop = jump.pop(); hop !== undefined; hop = jump.pop()) {
-    const named = parseHop(hop);
-    const bastion = await resolveTarget(hop, named.host, named, options);
-    // `Host *` with a ProxyJump matches the bastion, too, which is not reached through itself.
-    if (isSame(bastion, behind)) break;
-    if (isSame(bastion, target) || chain.some((each) => isSame(each, bastion))) throw createLoopError(target, hop);
-    chain.unshift(bastion);
-    behind = bastion;
-    // As with ssh -J, only the first bastion of a chain uses its own ProxyJump.
-    if (jump.length === 0) jump = [...bastion.jump];
-  }
-  return chain;
-}
-
-const isSame = (one: SshTarget, other: SshTarget): boolean =>
-  one.hostname === other.hostname && one.port === other.port && one.user === other.user;
-
-function createLoopError(target: SshTarget, hop: string): WizardError {
-  return new WizardError('bad-input', t`The bastions of ${target.host} form a loop.`, {
-    host: target.host,
-    why: t`${hop} occurs twice in the route.`,
-    next: [t`Correct ProxyJump in ~/.ssh/config, or ssh.jump in the profile.`],
-  });
-}
-
-/** Turns a bastion's error into that of a host behind it. */
-function toHostError(target: SshTarget, bastion: string, error: WizardError): WizardError {
-  const { step, why, next } = error;
-  return new WizardError(error.code, t`${target.host} is behind ${bastion}: ${error.message}`, {
-    host: target.host,
-    step,
-    why,
-    next: [...next],
-    cause: error,
-  });
-}
-
 const withReason = ({ code, message, host, step, why, next }: WizardError, more: string): WizardError =>
   new WizardError(code, message, { host, step, why: [why, more].filter(Boolean).join(' '), next: [...next] });
-
-function runOnce(task: () => Promise<void>): () => Promise<void> {
-  let done: Promise<void> | undefined;
-  return () => {
-    done ??= task();
-    return done;
-  };
-}

@@ -27,13 +27,13 @@ export interface Session extends LoginSession {
 }
 
 /**
- * What sshd says before it closes a connection unheard: after failed logins from this address (PerSourcePenalties, on by default from
- * OpenSSH 9.8 on: 15 s to 10 min), or while too many others log in. Both pass.
+ * sshd's greeting when it rejects connections temporarily: after failed logins from this address (PerSourcePenalties, the default
+ * since OpenSSH 9.8: 15 s to 10 min), or while too many other logins are under way.
  */
-const TURNED_AWAY = /^(?:Not allowed at this time|Exceeded MaxStartups)/;
-/** With the usual `readyMs` every 5 s, for a minute and a half. */
+const THROTTLED = /^(?:Not allowed at this time|Exceeded MaxStartups)/;
+/** With the default `readyMs`: a retry every 5 s, for 90 s. */
 const RETRIES_PER_TIMEOUT = 3;
-const TIMEOUTS_OF_PATIENCE = 6;
+const THROTTLED_TIMEOUTS = 6;
 
 /** A prompt that took longer was answered by the user, or waited for another host's prompt. */
 const PROMPT_MS = 500;
@@ -53,130 +53,112 @@ export const DIRECT: Route = { dial: dialDirectly };
 /**
  * Opens a connection and logs in.
  * sshd closes connections with a slow login (LoginGraceTime). If that happened during a prompt, the connection is opened again, and
- * the answer is reused. An sshd that turns this computer away for a while is waited for.
+ * the answer is reused. A temporary rejection by sshd is retried.
  * @throws WizardError
  */
 export async function openConnection(target: SshTarget, session: Session, route: Route): Promise<Client> {
-  const patience = performance.now() + session.readyMs * TIMEOUTS_OF_PATIENCE;
+  const deadline = performance.now() + session.readyMs * THROTTLED_TIMEOUTS;
   for (let attempt = 1; ; attempt++) {
-    const seen: Seen = { prompt: false, greeting: '' };
+    const trace: Trace = { prompt: false, greeting: '' };
     try {
-      return await openOnce(target, session, route, seen);
+      return await openOnce(target, session, route, trace);
     } catch (thrown) {
       if (!(thrown instanceof WizardError) || thrown.code !== 'connect') throw thrown;
-      if (TURNED_AWAY.test(seen.greeting) && performance.now() < patience) {
-        session.onWait(target.host, t`its sshd lets nobody from here in for a moment ("${seen.greeting}")`);
+      if (THROTTLED.test(trace.greeting) && performance.now() < deadline) {
+        session.onWait(target.host, t`its sshd lets nobody from here in for a moment ("${trace.greeting}")`);
         await pause(session.readyMs / RETRIES_PER_TIMEOUT, session.signal);
-      } else if (!seen.prompt || attempt >= 5) throw thrown;
+      } else if (!trace.prompt || attempt >= 5) throw thrown;
     }
   }
 }
 
 /** What happened on a connection that failed. */
-interface Seen {
+interface Trace {
   /** The user answered a prompt, or waited for another host's one. */
   prompt: boolean;
   /** The first line that the server sent. */
   greeting: string;
 }
 
-async function openOnce(target: SshTarget, session: Session, route: Route, seen: Seen): Promise<Client> {
+async function openOnce(target: SshTarget, session: Session, route: Route, trace: Trace): Promise<Client> {
   const { signal } = session;
   if (signal?.aborted) throw createInterruptedError(target.host, 'connecting');
   const notes = [...target.notes];
   const identities = await session.identities.of(target, notes);
   const algorithms = { serverHostKey: await session.hostKeys.algorithms(target) };
-  let socket: Duplex;
-  try {
-    socket = await route.dial(target.hostname, target.port, { timeoutMs: session.readyMs, signal });
-  } catch (thrown) {
-    if (thrown instanceof WizardError) throw thrown;
-    if (signal?.aborted) throw createInterruptedError(target.host, 'connecting');
-    throw createConnectError(target, 'dialling', thrown as Error, route.bastion);
-  }
+  const socket = await dialTarget(target, session, route);
   const client = new session.ssh2.Client();
   client.setMaxListeners(0); // every dial adds a listener
   return new Promise<Client>((resolve, reject) => {
     let stage: ConnectStage = 'greeting';
-    let settled = false;
-    let fresh: Buffer | undefined;
-    let recorded: Promise<void> | undefined;
-    let accepted: Buffer | undefined;
+    let isDone = false;
     let timer: NodeJS.Timeout | undefined;
-    let asking: Promise<unknown> = Promise.resolve();
+    let openPrompt: Promise<unknown> = Promise.resolve();
+    const failWith = (cause: Error) => fail(createConnectError(target, stage, cause, route.bastion));
     const startTimer = () => {
-      timer = setTimeout(
-        () => fail(createConnectError(target, stage, new DialError('timeout', t`no answer`), route.bastion)),
-        session.readyMs,
-      );
+      timer = setTimeout(() => failWith(new DialError('timeout', t`no answer`)), session.readyMs);
     };
     const pauseTimeout: PauseTimeout = (task) => {
       clearTimeout(timer);
       const began = performance.now();
       const done = task();
       // The user may end the run at a prompt.
-      asking = done.catch((error: unknown) => {
+      openPrompt = done.catch((error: unknown) => {
         if (error instanceof WizardError) fail(error);
       });
       return done.finally(() => {
-        seen.prompt ||= performance.now() - began > PROMPT_MS;
+        trace.prompt ||= performance.now() - began > PROMPT_MS;
         clearTimeout(timer);
-        if (!settled) startTimer();
+        if (!isDone) startTimer();
       });
     };
     const login = new Login(session, target, identities, pauseTimeout);
     const onAbort = () => fail(createInterruptedError(target.host, 'connecting'));
     const finish = () => {
-      settled = true;
+      isDone = true;
       login.end();
       clearTimeout(timer);
       signal?.removeEventListener('abort', onAbort);
     };
     const fail = (error: WizardError) => {
-      if (settled) return;
+      if (isDone) return;
       finish();
       client.destroy();
       socket.destroy();
       // Waits for an open prompt, whose answer is kept for the next attempt.
       if (signal?.aborted) reject(error);
-      else void asking.then(() => reject(error));
+      else void openPrompt.then(() => reject(error));
     };
+    const hostKey = createHostKeyCheck(target, session.hostKeys, pauseTimeout, fail);
     signal?.addEventListener('abort', onAbort, { once: true });
-    // An abort during the steps before has no event any more.
+    // An abort during the earlier steps fires no event now.
     if (signal?.aborted) return onAbort();
 
     client.on('error', (error: Error & { level?: string }) => {
       if (error.level === 'agent') return; // the next key follows
-      const rejected = error.level === 'client-authentication' || /too many authentication/i.test(error.message);
-      const reason = TURNED_AWAY.test(seen.greeting) ? new Error(seen.greeting) : error;
-      fail(
-        rejected ? login.createError(notes, error.message) : createConnectError(target, stage, reason, route.bastion),
-      );
+      if (error.level === 'client-authentication' || /too many authentication/i.test(error.message))
+        fail(login.createError(notes, error.message));
+      else failWith(THROTTLED.test(trace.greeting) ? new Error(trace.greeting) : error);
     });
-    client.on('close', () => fail(createConnectError(target, stage, new Error(t`connection closed`), route.bastion)));
+    client.on('close', () => failWith(new Error(t`connection closed`)));
     client.on('handshake', () => {
       stage = 'login';
-      // The host has proved that it owns the key. The user may still be unable to log in.
-      if (fresh === undefined) return;
-      recorded = session.hostKeys.record(target, fresh);
-      recorded.catch(fail);
-      fresh = undefined;
+      hostKey.recordIfNew();
     });
     client.on('ready', () => {
       login.rememberPassword();
-      const done = async () => {
-        await recorded;
-        if (settled) return;
+      const succeed = () => {
+        if (isDone) return;
         finish();
         resolve(client);
       };
-      done().catch(fail);
+      hostKey.whenRecorded().then(succeed).catch(fail);
     });
     startTimer();
     socket.once('data', (chunk: Buffer) => {
-      seen.greeting = cleanLine(chunk.toString('latin1', 0, 200).split(/\r?\n/, 1)[0] ?? '');
+      trace.greeting = cleanLine(chunk.toString('latin1', 0, 200).split(/\r?\n/, 1)[0] ?? '');
     });
-    sendTogether(socket);
+    batchWrites(socket);
     client.connect({
       sock: socket,
       username: target.user,
@@ -185,36 +167,69 @@ async function openOnce(target: SshTarget, session: Session, route: Route, seen:
       keepaliveCountMax: 3,
       // Our own timer pauses during prompts.
       readyTimeout: 0,
-      hostVerifier: (key: Buffer, verify: (valid: boolean) => void) => {
+      hostVerifier: (key: Buffer, done: (isValid: boolean) => void) => {
         if (stage === 'greeting') stage = 'handshake';
-        if (accepted) return verify(accepted.equals(key)); // a later key exchange
-        verifyPaused(key).then(
-          (isNew) => {
-            accepted = Buffer.from(key);
-            if (isNew) fresh = accepted;
-            verify(true);
-          },
-          (error: WizardError) => {
-            fail(error);
-            verify(false);
-          },
-        );
+        hostKey.verify(key, done);
       },
       authHandler: (methodsLeft, _partial, next) => {
-        login.next(methodsLeft).then(
-          // ssh2 takes false for "nothing left"; its types do not say so.
-          (method) => next(method as Exclude<typeof method, false>),
-          (error: Error) => fail(createConnectError(target, stage, error, route.bastion)),
-        );
+        // ssh2 takes false for "nothing left"; its types do not say so.
+        login.next(methodsLeft).then((method) => next(method as Exclude<typeof method, false>), failWith);
       },
     });
-    const verifyPaused = (key: Buffer) =>
-      pauseTimeout(() => session.hostKeys.verify(target, key)).then((verdict) => verdict === 'new');
   });
 }
 
+async function dialTarget(target: SshTarget, { readyMs, signal }: Session, route: Route): Promise<Duplex> {
+  try {
+    return await route.dial(target.hostname, target.port, { timeoutMs: readyMs, signal });
+  } catch (thrown) {
+    if (thrown instanceof WizardError) throw thrown;
+    if (signal?.aborted) throw createInterruptedError(target.host, 'connecting');
+    throw createConnectError(target, 'dialling', thrown as Error, route.bastion);
+  }
+}
+
+/** Tracks the host key of one connection. */
+function createHostKeyCheck(
+  target: SshTarget,
+  hostKeys: HostKeys,
+  pauseTimeout: PauseTimeout,
+  fail: (error: WizardError) => void,
+) {
+  let accepted: Buffer | undefined;
+  let unrecorded: Buffer | undefined;
+  let recording = Promise.resolve();
+  return {
+    verify(key: Buffer, done: (isValid: boolean) => void): void {
+      if (accepted) {
+        done(accepted.equals(key)); // a later key exchange
+        return;
+      }
+      pauseTimeout(() => hostKeys.verify(target, key)).then(
+        (verdict) => {
+          accepted = Buffer.from(key);
+          if (verdict === 'new') unrecorded = accepted;
+          done(true);
+        },
+        (error: WizardError) => {
+          fail(error);
+          done(false);
+        },
+      );
+    },
+    /** Call it after the handshake, in which the host proves that it owns the key. The login may still fail. */
+    recordIfNew(): void {
+      if (unrecorded === undefined) return;
+      recording = hostKeys.record(target, unrecorded);
+      recording.catch(fail);
+      unrecorded = undefined;
+    },
+    whenRecorded: () => recording,
+  };
+}
+
 /** Sends what is written in one turn of the event loop in one piece: ssh2 hands over every packet by itself, and many are a few bytes. */
-function sendTogether(socket: Duplex): void {
+function batchWrites(socket: Duplex): void {
   const write: (chunk: Uint8Array) => boolean = socket.write.bind(socket);
   socket.write = (chunk: Uint8Array) => {
     if (socket.writableCorked === 0) {

@@ -1,7 +1,7 @@
 /** Which clients may do everything, and which only what the profile says. */
 import { t } from '../base/language.ts';
 import { usesKubeadmLayout } from './kubeadm.ts';
-import type { Parsed } from './schema.ts';
+import type { Parsed, ReportProblem } from './schema.ts';
 
 type Client = Parsed['certificates']['clients'][number];
 type Clients = { certificates: { clients: readonly Client[] } };
@@ -22,10 +22,7 @@ const listHostNames = (parsed: Parsed): string[] => [
   ...(usesKubeadmLayout(parsed) ? ['kube-etcd-healthcheck-client', 'kube-apiserver-etcd-client'] : []),
 ];
 
-export function checkClientAccess(
-  parsed: Parsed,
-  report: (path: (string | number)[], value: unknown, expected: string) => void,
-): void {
+export function checkClientAccess(parsed: Parsed, report: ReportProblem): void {
   if (!hasLimitedClients(parsed)) return;
   const { clients } = parsed.certificates;
   const path = ['certificates', 'clients'];

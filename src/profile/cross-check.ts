@@ -6,45 +6,67 @@ import { checkClientAccess } from './client-access.ts';
 import { checkExtraArgs } from './extra-args.ts';
 import { usesKubeadmLayout } from './kubeadm.ts';
 import { imageVersion } from './names.ts';
-import { fieldOf, type Parsed, type ProfileProblem } from './schema.ts';
+import { fieldOf, type Parsed, type ProfileProblem, type ReportProblem } from './schema.ts';
 
 export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
   /** By field. */
   const problems = new Map<string, ProfileProblem>();
-  const report = (path: (string | number)[], value: unknown, expected: string) => {
+  const report: ReportProblem = (path, value, expected) => {
     const field = fieldOf(path);
     if (!problems.has(field)) problems.set(field, { path, field, value, expected });
   };
-  /** Reports each item that is the same as an earlier one, which `%` stands for. */
-  const reportRepeated = <T>(
-    path: string[],
-    items: readonly T[],
-    field: keyof T & string,
-    expected: string,
-    keyOf = (item: T) => String(item[field]),
-  ) => {
-    const keys = items.map(keyOf);
-    items.forEach((item, index) => {
-      const first = keys.indexOf(keys[index] ?? '');
-      if (first < index)
-        report([...path, index, field], item[field], expected.replace('%', `${path.at(-1)}[${first}]`));
-    });
-  };
-  const { hosts, ca, certificates } = parsed;
+
+  checkHosts(parsed, report);
+  checkCa(parsed, report);
+  checkInstallation(parsed, report);
+  checkSnapshotFolder(parsed, report);
+  const { ca, certificates } = parsed;
+  reportRepeated(
+    report,
+    ['etcd', 'archives'],
+    parsed.etcd.archives,
+    'arch',
+    t`an architecture of its own; % is for the same`,
+  );
+  reportRepeated(
+    report,
+    ['certificates', 'clients'],
+    certificates.clients,
+    'commonName',
+    t`a name of its own; % has the same`,
+  );
+  for (const [index, { anonymous }] of certificates.clients.entries())
+    if (anonymous && ca.source === 'vault')
+      report(['certificates', 'clients', index, 'anonymous'], anonymous, t`false: Vault signs with a common name`);
+  checkClientAccess(parsed, report);
+  for (const [flag, expected] of checkExtraArgs(parsed.etcd.extraArgs))
+    report(['etcd', 'extraArgs', flag], parsed.etcd.extraArgs[flag], expected);
+  return [...problems.values()];
+}
+
+function checkHosts(parsed: Parsed, report: ReportProblem): void {
+  const { hosts } = parsed;
   const clientPort = (each: (typeof hosts)[number]) => each.clientPort ?? parsed.etcd.clientPort;
   const peerPort = (each: (typeof hosts)[number]) => each.peerPort ?? parsed.etcd.peerPort;
 
-  reportRepeated(['hosts'], hosts, 'name', t`a name of its own; % has the same`);
+  reportRepeated(report, ['hosts'], hosts, 'name', t`a name of its own; % has the same`);
   // Two names that a file system or a reader may take for one.
   const different = t`a name that differs from %’s by more than upper and lower case`;
-  reportRepeated(['hosts'], hosts, 'name', different, ({ name }) => name.toLowerCase());
+  reportRepeated(report, ['hosts'], hosts, 'name', different, ({ name }) => name.toLowerCase());
   // Members may share an address only with ports of their own (one machine, as `try` has it).
   for (const [port, what] of [
     [peerPort, t`peer`],
     [clientPort, t`client`],
   ] as const) {
     const expected = t`an address of its own; % has the same, with the same ${what} port`;
-    reportRepeated(['hosts'], hosts, 'address', expected, (each) => `${each.address.toLowerCase()} ${port(each)}`);
+    reportRepeated(
+      report,
+      ['hosts'],
+      hosts,
+      'address',
+      expected,
+      (each) => `${each.address.toLowerCase()} ${port(each)}`,
+    );
   }
   hosts.forEach((each, index) => {
     if (clientPort(each) === peerPort(each))
@@ -58,6 +80,10 @@ export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
     if (parsed.addressing === 'dns' && each.dnsNames.length === 0)
       report(['hosts', index, 'dnsNames'], undefined, t`at least one DNS name, because addressing is dns`);
   });
+}
+
+function checkCa(parsed: Parsed, report: ReportProblem): void {
+  const { hosts, ca } = parsed;
   if (ca.source === 'existing' && ca.existing === undefined)
     report(['ca', 'existing'], undefined, t`certFile (and keyFile), because ca.source is existing`);
   if (ca.source === 'vault' && ca.vault === undefined)
@@ -87,6 +113,9 @@ export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
             : undefined;
     if (expected !== undefined) report(['ca', 'vault', 'renewOnHosts'], true, expected);
   }
+}
+
+function checkInstallation(parsed: Parsed, report: ReportProblem): void {
   const { image, version } = parsed.etcd;
   if (parsed.topology === 'stacked' && parsed.runtime !== 'static-pod' && parsed.runtime !== 'auto')
     report(['runtime'], parsed.runtime, t`static-pod, because topology is stacked: the kubelet runs such a member`);
@@ -109,7 +138,10 @@ export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
       parsed.etcd.program,
       t`no program: only etcd.install: present has one, without static pods`,
     );
-  const named = [parsed.etcd, ...hosts].flatMap(({ dataDir, walDir }) => [dataDir ?? [], walDir ?? []].flat());
+}
+
+function checkSnapshotFolder(parsed: Parsed, report: ReportProblem): void {
+  const named = [parsed.etcd, ...parsed.hosts].flatMap(({ dataDir, walDir }) => [dataDir ?? [], walDir ?? []].flat());
   const dataFolders = ['/var/lib/etcd', ...named];
   const { directory = '' } = parsed.snapshots ?? {};
   if (dataFolders.some((path) => `${directory}/`.startsWith(`${path}/`)))
@@ -118,13 +150,20 @@ export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
       directory,
       t`a folder outside of etcd’s data, which is moved when it is replaced`,
     );
-  reportRepeated(['etcd', 'archives'], parsed.etcd.archives, 'arch', t`an architecture of its own; % is for the same`);
-  reportRepeated(['certificates', 'clients'], certificates.clients, 'commonName', t`a name of its own; % has the same`);
-  for (const [index, { anonymous }] of certificates.clients.entries())
-    if (anonymous && ca.source === 'vault')
-      report(['certificates', 'clients', index, 'anonymous'], anonymous, t`false: Vault signs with a common name`);
-  checkClientAccess(parsed, report);
-  for (const [flag, expected] of checkExtraArgs(parsed.etcd.extraArgs))
-    report(['etcd', 'extraArgs', flag], parsed.etcd.extraArgs[flag], expected);
-  return [...problems.values()];
+}
+
+/** Reports each item that is the same as an earlier one, which `%` stands for. */
+function reportRepeated<T>(
+  report: ReportProblem,
+  path: string[],
+  items: readonly T[],
+  field: keyof T & string,
+  expected: string,
+  keyOf = (item: T) => String(item[field]),
+): void {
+  const keys = items.map(keyOf);
+  items.forEach((item, index) => {
+    const first = keys.indexOf(keys[index] ?? '');
+    if (first < index) report([...path, index, field], item[field], expected.replace('%', `${path.at(-1)}[${first}]`));
+  });
 }

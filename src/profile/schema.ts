@@ -187,3 +187,6 @@ export const fieldOf = (path: readonly (string | number)[]): string =>
     (field, key) => (typeof key === 'number' ? `${field}[${key}]` : field === '' ? key : `${field}.${key}`),
     '',
   ) || t`(the whole file)`;
+
+/** Reports that a field does not have the expected value. */
+export type ReportProblem = (path: (string | number)[], value: unknown, expected: string) => void;

@@ -53,32 +53,12 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
   const screen = new Screen(stdout, { synchronised: capabilities.canSynchronise, page: isFullScreen });
   const size = memoSize(stdout);
   const resized = new Set<() => void>();
-  let cursor: CursorPosition | undefined;
-  let frame: string | undefined;
-  let timer: NodeJS.Timeout | undefined;
-  let last = Number.NEGATIVE_INFINITY;
-  let askedAt = Number.NEGATIVE_INFINITY;
-  let restored = false;
-  const flush = () => {
-    clearTimeout(timer);
-    timer = undefined;
-    if (frame === undefined) return;
-    last = performance.now();
-    screen.draw(frame, cursor);
-  };
-  const taker = new FrameReceiver(size, (next) => {
+  const frames = createFrameScheduler(screen, capabilities.refreshMs);
+  let isRestored = false;
+  const receiver = new FrameReceiver(size, (frame) => {
     // Ink draws once more when the process exits, after the terminal was restored.
-    if (restored) return;
-    frame = next;
-    const now = performance.now();
-    const due = last + (now - askedAt < ANSWER_MS ? FRAME_MS : capabilities.refreshMs) - now;
-    clearTimeout(timer);
-    // Never draw at once: a new screen sets its keys and cursor in a second frame right after the first.
-    timer = setTimeout(flush, Math.max(0, due));
+    if (!isRestored) frames.schedule(frame);
   });
-  const noteInput = () => {
-    askedAt = performance.now();
-  };
   const terminal: Terminal = {
     hasUnicode: capabilities.hasUnicode,
     canAnimate: !capabilities.isSerial && !capabilities.hasScreenReader,
@@ -88,32 +68,30 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
       resized.add(listener);
       return () => resized.delete(listener);
     },
-    noteInput,
-    setCursor: (position) => {
-      cursor = position;
-    },
+    noteInput: frames.noteInput,
+    setCursor: frames.setCursor,
     repaint: () => {
       screen.repaint();
-      flush();
+      frames.flush();
     },
   };
   const onResize = () => {
-    noteInput();
+    frames.noteInput();
     screen.resized();
     for (const listener of [...resized]) listener();
-    taker.emit('resize');
+    receiver.emit('resize');
   };
 
   const release = bufferStderr(process.stderr);
   stdout.write(PASTE_ON);
   const restore = () => {
-    if (restored) return;
-    restored = true;
-    clearTimeout(timer);
+    if (isRestored) return;
+    isRestored = true;
+    frames.cancel();
     stdout.off('resize', onResize);
     process.off('exit', restore);
     if (!stdout.destroyed && !stdout.writableEnded) {
-      if (options.keepLastFrame) flush();
+      if (options.keepLastFrame) frames.flush();
       screen.finish(options.keepLastFrame ?? false);
       stdout.write(PASTE_OFF);
     }
@@ -127,14 +105,14 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
   const app = renderInk(createElement(Root, { terminal }, createElement(ExitHook, { onGone: restore }), tree), {
     stdin,
     // Ink only uses the members that FrameReceiver has: size, resize events and write.
-    stdout: taker as unknown as NodeJS.WriteStream,
+    stdout: receiver as unknown as NodeJS.WriteStream,
     debug: true,
     exitOnCtrlC: false,
     patchConsole: false,
     isScreenReaderEnabled: capabilities.hasScreenReader,
   });
   // Draw the first screen now: loading further modules would delay the timer.
-  flush();
+  frames.flush();
   const done = app.waitUntilExit().then(
     () => restore(),
     (error: unknown) => {
@@ -147,6 +125,40 @@ export function renderApp(tree: ReactNode, options: AppOptions): RunningApp {
     close: () => {
       app.unmount();
       restore();
+    },
+  };
+}
+
+/** Limits how often frames are drawn: only the latest one counts. */
+function createFrameScheduler(screen: Screen, refreshMs: number) {
+  let cursor: CursorPosition | undefined;
+  let frame: string | undefined;
+  let timer: NodeJS.Timeout | undefined;
+  let drawnAt = Number.NEGATIVE_INFINITY;
+  let inputAt = Number.NEGATIVE_INFINITY;
+  const cancel = () => clearTimeout(timer);
+  const flush = () => {
+    cancel();
+    if (frame === undefined) return;
+    drawnAt = performance.now();
+    screen.draw(frame, cursor);
+  };
+  return {
+    cancel,
+    flush,
+    schedule(next: string) {
+      frame = next;
+      const now = performance.now();
+      const due = drawnAt + (now - inputAt < ANSWER_MS ? FRAME_MS : refreshMs) - now;
+      cancel();
+      // Never draw at once: a new screen sets its keys and cursor in a second frame right after the first.
+      timer = setTimeout(flush, Math.max(0, due));
+    },
+    noteInput() {
+      inputAt = performance.now();
+    },
+    setCursor(position: CursorPosition | undefined) {
+      cursor = position;
     },
   };
 }

@@ -20,6 +20,8 @@ import { CaFileError, formatFileName, listHosts } from './files.ts';
 import { type ExistingCa, loadExistingCa } from './load.ts';
 import { signTrialCertificates } from './trial-signing.ts';
 
+type ExistingSettings = NonNullable<Profile['ca']['existing']>;
+
 export interface ExistingSourceOptions
   extends Pick<SourceOptions, 'profile' | 'profileArg' | 'state' | 'transports' | 'environment' | 'signal' | 'now'> {
   /** Prompts for the passphrase of the existing CA's key. */
@@ -35,7 +37,6 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
   if (existing === undefined) throw new WizardError('bug', t`The profile names no existing CA.`);
   const { intermediate } = existing;
   const fileName = formatFileName({ path: existing.certFile, host: existing.host });
-  const hosts = listHosts(existing);
   const base = createFacts(t`the CA in ${fileName}`, existing.keyFile === undefined ? 'requests' : 'now');
 
   let loaded: Promise<ExistingCa> | undefined;
@@ -84,35 +85,7 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
         if (!(thrown instanceof CaFileError)) throw thrown;
         return { ...base, findings: [thrown.finding] };
       }
-      const { ca, chain, key } = found;
-      const input = { ca, chain, intermediate, due, certFile: existing.certFile, hosts, now: now() };
-      const findings = [...found.findings, ...evaluateCa(input)];
-      if (key === undefined && intermediate)
-        findings.push(
-          stop('ca-key-missing', hosts, {
-            what: t`${fileName} holds no private key, and the profile names none.`,
-            why: t`The CA has to sign an intermediate CA for etcd (ca.existing.intermediate: true).`,
-            remedy: [t`Name the key’s file as ca.existing.keyFile.`],
-          }),
-        );
-      const isUsable = findings.every(({ severity }) => severity !== 'stop');
-      if (key !== undefined && isUsable) {
-        const trial = await signTrialCertificates({ ...input, key });
-        // The rules have already reported the limit of a CA further up, and more precisely.
-        const isReported = findings.some(({ id }) => id.startsWith('ca-chain-') || id === 'ca-weak-signature');
-        findings.push(...trial.filter(({ id }) => id !== 'ca-root-refuses' || !isReported));
-      }
-      const chainPem = toCertificatePem(...chain) || undefined;
-      return {
-        ...base,
-        name: cleanLine(ca.info.commonName ?? (ca.info.subject || base.name)),
-        anchors: intermediate ? {} : { client: toCertificatePem(ca) },
-        chainPem,
-        signs: key === undefined ? 'requests' : 'now',
-        checks: isUsable ? [...found.checks, ...listChecks(found, now())] : found.checks,
-        findings,
-        cappedDays: capDays(ca.info.notAfter, due, now()),
-      };
+      return { ...base, ...(await inspectCa(found, existing, due, base.name, now)) };
     },
 
     async mint(_anchor, { commonName, validityDays }) {
@@ -134,11 +107,49 @@ export function createExistingSource(options: ExistingSourceOptions): CaSource {
   };
 }
 
+/** Evaluates the CA and, if it is usable and has a key, signs trial certificates with it. */
+async function inspectCa(
+  found: ExistingCa,
+  existing: ExistingSettings,
+  due: readonly LeafSpec[],
+  defaultName: string,
+  now: () => number,
+) {
+  const { intermediate } = existing;
+  const fileName = formatFileName({ path: existing.certFile, host: existing.host });
+  const hosts = listHosts(existing);
+  const { ca, chain, key } = found;
+  const input = { ca, chain, intermediate, due, certFile: existing.certFile, hosts, now: now() };
+  const findings = [...found.findings, ...evaluateCa(input)];
+  if (key === undefined && intermediate)
+    findings.push(
+      stop('ca-key-missing', hosts, {
+        what: t`${fileName} holds no private key, and the profile names none.`,
+        why: t`The CA has to sign an intermediate CA for etcd (ca.existing.intermediate: true).`,
+        remedy: [t`Name the key’s file as ca.existing.keyFile.`],
+      }),
+    );
+  const isUsable = findings.every(({ severity }) => severity !== 'stop');
+  if (key !== undefined && isUsable) {
+    const trial = await signTrialCertificates({ ...input, key });
+    // The rules have already reported the limit of a CA further up, and more precisely.
+    const isReported = findings.some(({ id }) => id.startsWith('ca-chain-') || id === 'ca-weak-signature');
+    findings.push(...trial.filter(({ id }) => id !== 'ca-root-refuses' || !isReported));
+  }
+  const chainPem = toCertificatePem(...chain) || undefined;
+  return {
+    name: cleanLine(ca.info.commonName ?? (ca.info.subject || defaultName)),
+    anchors: intermediate ? {} : { client: toCertificatePem(ca) },
+    chainPem,
+    signs: key === undefined ? 'requests' : 'now',
+    checks: isUsable ? [...found.checks, ...listChecks(found, now())] : found.checks,
+    findings,
+    cappedDays: capDays(ca.info.notAfter, due, now()),
+  } satisfies Partial<AuthorityFacts>;
+}
+
 /** Loads the CA, with the certificate that members trust: the old one where the CA was renewed with the same key. */
-async function loadTrustedCa(
-  options: ExistingSourceOptions,
-  existing: NonNullable<Profile['ca']['existing']>,
-): Promise<ExistingCa> {
+async function loadTrustedCa(options: ExistingSourceOptions, existing: ExistingSettings): Promise<ExistingCa> {
   const { profile, state, profileArg, now } = options;
   // With an intermediate, the state folder and the profile's fingerprint name that one instead.
   const adopted = existing.intermediate ? undefined : (await state.read()).ca.client?.certificatePem;
