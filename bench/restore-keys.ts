@@ -1,7 +1,7 @@
 /** `snapshot restore-keys` of many small keys that were just deleted, on three members on loopback. */
 import { mkdir, open, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { EndpointClient } from '../src/health/endpoint.ts';
+import { EndpointClient } from '../src/etcd-client/endpoint.ts';
 import { waitForQuorum } from '../src/health/wait.ts';
 import { ClusterState } from '../src/state/cluster.ts';
 import { TestCluster } from '../test/health/cluster.ts';

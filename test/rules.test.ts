@@ -19,6 +19,7 @@ const MODULES = [
   'src/etcd/',
   'src/terminal/',
   'src/hosts/',
+  'src/etcd-client/',
   'src/plan/',
   'src/state/',
   'src/ca/',
@@ -102,6 +103,7 @@ const PURE = [
 ];
 const IMPURE_TARGETS = [
   'src/hosts/',
+  'src/etcd-client/',
   'src/frontends/',
   'src/terminal/',
   'src/profile/store.ts',

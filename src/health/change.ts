@@ -4,8 +4,8 @@
  */
 import { t } from '../base/language.ts';
 import { pause, unlessAborted } from '../base/parallel.ts';
-import type { EndpointClient } from './endpoint.ts';
-import { EndpointError, type FailureKind } from './failure.ts';
+import type { EndpointClient } from '../etcd-client/endpoint.ts';
+import { EndpointError, type FailureKind } from '../etcd-client/failure.ts';
 import { askWithQuorum, type ClusterTarget } from './wait.ts';
 
 /** etcd confirmed neither the change nor its absence. */

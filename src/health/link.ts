@@ -1,9 +1,9 @@
 /** The connection to one member: direct if there is a route, else through the SSH connection of its host. */
 
+import { type Dial, parseAddress, TIMEOUTS, type Timeouts } from '../etcd-client/connect.ts';
+import { EndpointClient } from '../etcd-client/endpoint.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { TlsCredentials } from '../pki/types.ts';
-import { type Dial, parseAddress, TIMEOUTS, type Timeouts } from './connect.ts';
-import { EndpointClient } from './endpoint.ts';
 import { sampleEndpoint } from './sample.ts';
 import type { Endpoint, Sample } from './types.ts';
 

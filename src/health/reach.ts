@@ -7,12 +7,12 @@ import { isIP } from 'node:net';
 import { t } from '../base/language.ts';
 import { forEachHost } from '../base/parallel.ts';
 import type { Member } from '../etcd/members.ts';
+import type { Dial } from '../etcd-client/connect.ts';
+import { tcpFailure } from '../etcd-client/failure.ts';
 import { dialDirectly } from '../hosts/dial.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { DialFact } from '../plan/input.ts';
-import type { Dial } from './connect.ts';
 import DIAL_SCRIPT from './dial.sh';
-import { tcpFailure } from './failure.ts';
 
 /** Channels at once on one SSH connection: below OpenSSH's MaxSessions of 10. */
 const CHANNELS = 8;

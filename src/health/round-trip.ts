@@ -2,8 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { t } from '../base/language.ts';
+import { EndpointError } from '../etcd-client/failure.ts';
 import { retryChange } from './change.ts';
-import { EndpointError } from './failure.ts';
 import { check, formatEndpointError, recordResult, type VerificationRun } from './verification-run.ts';
 import { firstOf } from './wait.ts';
 

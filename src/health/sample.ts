@@ -1,9 +1,9 @@
 /** Samples one endpoint. Never throws: a failure is part of the sample. */
 
 import { t } from '../base/language.ts';
+import type { EndpointClient } from '../etcd-client/endpoint.ts';
+import { EndpointError } from '../etcd-client/failure.ts';
 import { inspectChain } from './certificate-cache.ts';
-import type { EndpointClient } from './endpoint.ts';
-import { EndpointError } from './failure.ts';
 import type { Endpoint, Sample } from './types.ts';
 
 /** The key that etcdctl's `endpoint health` reads; it need not exist. */

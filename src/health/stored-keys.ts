@@ -1,9 +1,9 @@
 /** Counts the keys of an etcd that serves plain http on its host's loopback: only an empty one may be moved aside. */
 import type { EtcdProcess } from '../base/facts.ts';
+import { EndpointClient } from '../etcd-client/endpoint.ts';
+import { EndpointError } from '../etcd-client/failure.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { DialError } from '../hosts/transport.ts';
-import { EndpointClient } from './endpoint.ts';
-import { EndpointError } from './failure.ts';
 import { dialFrom } from './link.ts';
 
 /**

@@ -1,6 +1,8 @@
 /** Samples of endpoints and what they mean together. */
 
 import type { EtcdMember, MemberIdentity } from '../etcd/members.ts';
+import type { StatusFields } from '../etcd-client/endpoint.ts';
+import type { FailureKind, FailureStage, TlsState } from '../etcd-client/failure.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Unfinished } from '../plan/unfinished.ts';
 import type { SizeRecord } from './database-size.ts';
@@ -12,27 +14,6 @@ export interface Endpoint {
   url: string;
 }
 
-/** What a member reports of itself. */
-export interface StatusFields {
-  version: string;
-  clusterId: string;
-  memberId: string;
-  /** '0' while there is no leader. */
-  leaderId: string;
-  isLearner: boolean;
-  term: number;
-  raftIndex: number;
-  raftAppliedIndex: number;
-  dbBytes: number;
-  dbInUseBytes: number;
-  /** The size from which on etcd refuses writes. Only etcd 3.6 and later tell it. */
-  dbQuotaBytes?: number;
-  /** Minor version whose format its data has. Only etcd 3.6 and later tell it. */
-  storageVersion?: string;
-  /** NOSPACE, CORRUPT, of the whole cluster. */
-  alarms: string[];
-}
-
 /** One sample of one endpoint. Durations in milliseconds. `memberId` is from the last successful sample if this one failed. */
 export interface Sample extends Partial<StatusFields> {
   endpoint: Endpoint;
@@ -41,35 +22,10 @@ export interface Sample extends Partial<StatusFields> {
   reachable: boolean;
   /** For people: "connection refused", "certificate is for 10.0.20.31, not 10.0.31.1". */
   error?: string;
-  /** dns | tcp | tls | http | etcd: how far it got when it failed. */
-  failedAt?: 'dns' | 'tcp' | 'tls' | 'http' | 'etcd';
-  /** Stable kind of the failure, for the health evaluation and the doctor. */
-  failure?:
-    | 'unresolved'
-    | 'refused'
-    | 'timeout'
-    | 'unreachable'
-    | 'prohibited'
-    /** The port is open but nothing comes. */
-    | 'silent'
-    | 'closed'
-    | 'plain-http'
-    | 'tls-on-http'
-    | 'not-tls'
-    | 'handshake'
-    /** We refused the server's certificate. */
-    | 'server-certificate'
-    /** The server refused our client certificate, or wants one. */
-    | 'client-certificate'
-    /** Our own CA, certificate or key cannot be used. */
-    | 'credentials'
-    | 'not-http'
-    | 'not-etcd'
-    /** etcd answered with an error: no leader, timed out. */
-    | 'etcd'
-    /** etcd's own users and roles are on and deny this. */
-    | 'denied';
-  tls: 'verified' | 'refused-by-us' | 'refused-by-them' | 'plain' | 'none';
+  failedAt?: FailureStage;
+
+  failure?: FailureKind;
+  tls: TlsState;
   latencyMs?: number;
   healthy: boolean;
   alarms: string[];

@@ -2,10 +2,10 @@
 
 import { t } from '../base/language.ts';
 import type { Member } from '../etcd/members.ts';
+import { EndpointError } from '../etcd-client/failure.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { TlsCredentials } from '../pki/types.ts';
 import type { Emit, RunEvent } from '../plan/events.ts';
-import { EndpointError } from './failure.ts';
 import type { Link } from './link.ts';
 import type { ClusterTarget } from './wait.ts';
 

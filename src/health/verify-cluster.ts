@@ -7,7 +7,7 @@ import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { forEachHost, unlessAborted } from '../base/parallel.ts';
 import { compareMemberList, findListed } from '../etcd/members.ts';
-import { parseAddress, requireAnswer, TIMEOUTS } from './connect.ts';
+import { parseAddress, requireAnswer, TIMEOUTS } from '../etcd-client/connect.ts';
 import { dialFrom, type Link } from './link.ts';
 import { readThroughEach, writeThroughEach } from './round-trip.ts';
 import type { ClusterHealth } from './types.ts';

@@ -6,16 +6,16 @@ import { t } from '../base/language.ts';
 import { pause, unlessAborted } from '../base/parallel.ts';
 import type { Member } from '../etcd/members.ts';
 import type { EtcdUsers } from '../etcd/users.ts';
+import type { Dial, Timeouts } from '../etcd-client/connect.ts';
+import { EndpointError } from '../etcd-client/failure.ts';
+import { readUsers } from '../etcd-client/users.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { TlsCredentials } from '../pki/types.ts';
 import type { Emit } from '../plan/events.ts';
 import type { ObservedCluster } from '../plan/input.ts';
-import type { Dial, Timeouts } from './connect.ts';
 import { evaluateHealth } from './evaluate.ts';
-import { EndpointError } from './failure.ts';
 import { dialFrom, Link } from './link.ts';
 import type { ClusterHealth, MemberHealth, Sample } from './types.ts';
-import { readUsers } from './users.ts';
 
 export interface ClusterTarget {
   members: readonly Pick<Member, 'name' | 'clientUrl'>[];

@@ -3,11 +3,11 @@
 import { t } from '../base/language.ts';
 import { pause } from '../base/parallel.ts';
 import type { EtcdMember, MemberIdentity } from '../etcd/members.ts';
+import type { Dial, Timeouts } from '../etcd-client/connect.ts';
+import { EndpointError } from '../etcd-client/failure.ts';
 import type { TlsCredentials } from '../pki/types.ts';
-import type { Dial, Timeouts } from './connect.ts';
 import type { SizeRecord } from './database-size.ts';
 import { evaluateHealth } from './evaluate.ts';
-import { EndpointError } from './failure.ts';
 import { Link } from './link.ts';
 import type {
   ClusterHealth,

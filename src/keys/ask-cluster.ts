@@ -1,8 +1,8 @@
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import type { EndpointClient } from '../etcd-client/endpoint.ts';
+import { EndpointError } from '../etcd-client/failure.ts';
 import { type ChangeOptions, changeCluster } from '../health/change.ts';
-import type { EndpointClient } from '../health/endpoint.ts';
-import { EndpointError } from '../health/failure.ts';
 import { askWithQuorum, type ClusterTarget } from '../health/wait.ts';
 
 export interface NamedTarget extends ClusterTarget {

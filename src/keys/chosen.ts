@@ -2,7 +2,7 @@
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { unlessAborted } from '../base/parallel.ts';
-import type { KeyClient, PresentKey } from '../health/key-client.ts';
+import type { KeyClient, PresentKey } from '../etcd-client/key-client.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import { formatKey } from './key-text.ts';
 import { type KubernetesObject, parseObject } from './kubernetes.ts';

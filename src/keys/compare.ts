@@ -1,6 +1,6 @@
 /** What became of a snapshot's keys in the cluster. */
 import { toKeyRange } from '../etcd/key-range.ts';
-import type { EndpointClient } from '../health/endpoint.ts';
+import type { EndpointClient } from '../etcd-client/endpoint.ts';
 import type { Change } from './folder.ts';
 import { toBytes } from './key-text.ts';
 import type { KeySource } from './snapshot-keys.ts';

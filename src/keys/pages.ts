@@ -1,7 +1,7 @@
 /** Many keys at once: in pages of bounded size, with reports of the progress. */
 import { t } from '../base/language.ts';
-import { EndpointError } from '../health/failure.ts';
-import type { KeyClient, PresentKey } from '../health/key-client.ts';
+import { EndpointError } from '../etcd-client/failure.ts';
+import type { KeyClient, PresentKey } from '../etcd-client/key-client.ts';
 import type { Emit } from '../plan/events.ts';
 import { toBytes } from './key-text.ts';
 import type { KeyTable } from './snapshot-keys.ts';

@@ -8,7 +8,7 @@ import { t } from '../base/language.ts';
 import { isObject } from '../base/objects.ts';
 import { explainSnapshotError } from '../engine/snapshot/file.ts';
 import { BoltError } from '../etcd/bolt.ts';
-import type { PresentKey } from '../health/key-client.ts';
+import type { PresentKey } from '../etcd-client/key-client.ts';
 import { toBytes } from './key-text.ts';
 import type { KeySource, StoredKey, StoredValue } from './snapshot-keys.ts';
 

@@ -5,7 +5,7 @@ import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { explainSnapshotError } from '../engine/snapshot/file.ts';
 import { BoltError, BoltFile, type ReadAt } from '../etcd/bolt.ts';
-import { Message } from '../health/protobuf.ts';
+import { Message } from '../etcd-client/protobuf.ts';
 
 export interface StoredKey {
   /** Of the last change. */

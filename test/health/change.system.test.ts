@@ -2,12 +2,12 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { setUsers } from '../../src/engine/apply/users.ts';
 import type { ApplyContext } from '../../src/engine/options.ts';
+import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
+import { etcdFailure, httpFailure } from '../../src/etcd-client/failure.ts';
+import { GrpcConnection } from '../../src/etcd-client/grpc.ts';
+import { readUsers } from '../../src/etcd-client/users.ts';
 import { MEMBER_STEPS } from '../../src/features/members/steps.ts';
 import { changeCluster, UnknownOutcomeError } from '../../src/health/change.ts';
-import { EndpointClient } from '../../src/health/endpoint.ts';
-import { etcdFailure, httpFailure } from '../../src/health/failure.ts';
-import { GrpcConnection } from '../../src/health/grpc.ts';
-import { readUsers } from '../../src/health/users.ts';
 import { waitForQuorum } from '../../src/health/wait.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { findEtcd } from '../setup/etcd.ts';

@@ -1,6 +1,6 @@
 /** The health module with real members that start, serve, stop and refuse connections. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { EndpointClient } from '../../src/health/endpoint.ts';
+import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
 import { Link } from '../../src/health/link.ts';
 import { PROOF_PREFIX } from '../../src/health/round-trip.ts';
 import type { VerificationOptions } from '../../src/health/verification-run.ts';

@@ -1,7 +1,7 @@
 /** Addresses, and fake connections that come late or answer in another protocol. */
 import { Duplex } from 'node:stream';
 import { expect, it } from 'vitest';
-import { firstBytes, guessProtocol, openTcp, parseAddress, TIMEOUTS } from '../../src/health/connect.ts';
+import { firstBytes, guessProtocol, openTcp, parseAddress, TIMEOUTS } from '../../src/etcd-client/connect.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { DialError } from '../../src/hosts/transport.ts';
 import { makeAuthority } from './cluster.ts';

@@ -7,7 +7,7 @@ import {
   tcpFailure,
   tlsFailure,
   verdictFailure,
-} from '../../src/health/failure.ts';
+} from '../../src/etcd-client/failure.ts';
 import { DialError } from '../../src/hosts/transport.ts';
 
 const coded = (code: string) => Object.assign(new Error('raw words'), { code });

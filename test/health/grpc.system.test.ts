@@ -1,6 +1,6 @@
 /** A real etcd, as the client of its API sees it; its JSON gateway is locked out by `--client-cert-allowed-hostname`. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { EndpointClient } from '../../src/health/endpoint.ts';
+import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
 import { verifyCluster } from '../../src/health/verify-cluster.ts';
 import { waitForQuorum } from '../../src/health/wait.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';

@@ -2,8 +2,8 @@
 import { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { firstBytes, openTls, requireAnswer, secureContextOf, TIMEOUTS } from '../../src/health/connect.ts';
-import { EndpointClient } from '../../src/health/endpoint.ts';
+import { firstBytes, openTls, requireAnswer, secureContextOf, TIMEOUTS } from '../../src/etcd-client/connect.ts';
+import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { inspectCertificate } from '../../src/pki/certificate.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';

@@ -1,6 +1,6 @@
 /** Members without the JSON gateway, with a full database, and with authentication. */
 import { afterEach, describe, expect, it } from 'vitest';
-import { EndpointClient } from '../../src/health/endpoint.ts';
+import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
 import { evaluateHealth } from '../../src/health/evaluate.ts';
 import { sampleEndpoint } from '../../src/health/sample.ts';
 import { sampleCluster, waitForQuorum } from '../../src/health/wait.ts';

@@ -1,9 +1,9 @@
 /** etcd's own users and roles, made from a profile's clients. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isManaged, listStepsBack, listUserSteps, type WantedUser } from '../../src/etcd/users.ts';
-import { EndpointClient } from '../../src/health/endpoint.ts';
-import { encodeMessage } from '../../src/health/protobuf.ts';
-import { changePassword, changeUsers, hasOtherPassword, readUsers } from '../../src/health/users.ts';
+import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
+import { encodeMessage } from '../../src/etcd-client/protobuf.ts';
+import { changePassword, changeUsers, hasOtherPassword, readUsers } from '../../src/etcd-client/users.ts';
 import { observeCluster, waitForQuorum } from '../../src/health/wait.ts';
 import { type EtcdVersion, findEtcd } from '../setup/etcd.ts';
 import { TestCluster } from './cluster.ts';

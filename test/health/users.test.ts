@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { encodeMessage as encode } from '../../src/health/protobuf.ts';
-import { changePassword, changeUsers, hasOtherPassword, readUsers } from '../../src/health/users.ts';
+import { encodeMessage as encode } from '../../src/etcd-client/protobuf.ts';
+import { changePassword, changeUsers, hasOtherPassword, readUsers } from '../../src/etcd-client/users.ts';
 import { observeCluster } from '../../src/health/wait.ts';
 import { type Replies, type Reply, startFakeEtcd } from './fake-etcd.ts';
 

@@ -2,7 +2,7 @@
 import { open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { EndpointClient } from '../../src/health/endpoint.ts';
+import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
 import { waitForQuorum } from '../../src/health/wait.ts';
 import { compareKeys } from '../../src/keys/compare.ts';
 import { SnapshotKeys } from '../../src/keys/snapshot-keys.ts';

@@ -2,7 +2,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { EndpointClient } from '../../src/health/endpoint.ts';
+import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
 import { waitForQuorum } from '../../src/health/wait.ts';
 import { inspectCertificate } from '../../src/pki/certificate.ts';
 import { writeCrl } from '../../src/pki/crl-writer.ts';

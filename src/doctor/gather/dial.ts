@@ -15,8 +15,8 @@ import {
   parseAddress,
   TIMEOUTS,
   type Timeouts,
-} from '../../health/connect.ts';
-import { codeOf } from '../../health/failure.ts';
+} from '../../etcd-client/connect.ts';
+import { codeOf } from '../../etcd-client/failure.ts';
 import type { DialEvidence } from '../evidence.ts';
 import type { DialCredentials } from './client.ts';
 import { isHttp2Frame, queryEtcd } from './exchange.ts';

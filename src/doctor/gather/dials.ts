@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { isIP } from 'node:net';
 import { t } from '../../base/language.ts';
 import { forEachHost } from '../../base/parallel.ts';
-import { parseAddress, TIMEOUTS, type Timeouts } from '../../health/connect.ts';
+import { parseAddress, TIMEOUTS, type Timeouts } from '../../etcd-client/connect.ts';
 import { dialFrom } from '../../health/link.ts';
 import { dialMatrix } from '../../health/reach.ts';
 import type { Transport } from '../../hosts/transport.ts';

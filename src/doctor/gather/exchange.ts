@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, type RequestOptions, request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { unlessAborted } from '../../base/parallel.ts';
-import { codeOf } from '../../health/failure.ts';
+import { codeOf } from '../../etcd-client/failure.ts';
 import type { DialAnswers, DialEvidence } from '../evidence.ts';
 
 interface Answer {

@@ -1,8 +1,8 @@
 /** Runs a TLS handshake and records both sides' results, then sends a request: only an answer proves access. */
 import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
-import { type Address, openTls, type Secured, secureContextOf, type Timeouts } from '../../health/connect.ts';
-import { codeOf, EndpointError, httpFailure, tlsFailure } from '../../health/failure.ts';
+import { type Address, openTls, type Secured, secureContextOf, type Timeouts } from '../../etcd-client/connect.ts';
+import { codeOf, EndpointError, httpFailure, tlsFailure } from '../../etcd-client/failure.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
 import type { DialEvidence } from '../evidence.ts';
 import { queryEtcd } from './exchange.ts';

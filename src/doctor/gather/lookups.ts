@@ -6,7 +6,7 @@ import type { FactQuestions, HostFacts } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
 import { forEachHost, unlessAborted } from '../../base/parallel.ts';
 import { unique } from '../../base/unique.ts';
-import { codeOf } from '../../health/failure.ts';
+import { codeOf } from '../../etcd-client/failure.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
 import { parseIp } from '../../pki/ip.ts';
 import type { DialEvidence, LookupEvidence, MemberEvidence } from '../evidence.ts';

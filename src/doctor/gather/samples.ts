@@ -1,8 +1,8 @@
 /** Samples each member's health, member list and alarms as a client. */
 
 import { unlessAborted } from '../../base/parallel.ts';
+import { EndpointError } from '../../etcd-client/failure.ts';
 import { isLeaderless, lookPastElection } from '../../health/election.ts';
-import { EndpointError } from '../../health/failure.ts';
 import { evaluateSamples, sampleLinks, withLinks } from '../../health/wait.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { MemberEvidence } from '../evidence.ts';

@@ -3,9 +3,9 @@
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { type EtcdMember, findListed } from '../../etcd/members.ts';
+import type { EndpointClient } from '../../etcd-client/endpoint.ts';
+import { EndpointError } from '../../etcd-client/failure.ts';
 import { changeCluster, UnknownOutcomeError } from '../../health/change.ts';
-import type { EndpointClient } from '../../health/endpoint.ts';
-import { EndpointError } from '../../health/failure.ts';
 import { cannotMoveLearner } from '../../plan/preflight/release.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';

@@ -2,10 +2,10 @@
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { isManaged, listStepsBack, listUserSteps, switchOff } from '../../etcd/users.ts';
+import type { EndpointClient } from '../../etcd-client/endpoint.ts';
+import { EndpointError } from '../../etcd-client/failure.ts';
+import { changeUsers, readUsers } from '../../etcd-client/users.ts';
 import { changeCluster, UnknownOutcomeError } from '../../health/change.ts';
-import type { EndpointClient } from '../../health/endpoint.ts';
-import { EndpointError } from '../../health/failure.ts';
-import { changeUsers, readUsers } from '../../health/users.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import { listWantedUsers } from '../../plan/users.ts';
 import type { ApplyContext } from '../options.ts';

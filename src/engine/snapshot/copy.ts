@@ -8,7 +8,7 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { syncFolder } from '../../base/sync-folder.ts';
 import { CHECKSUM_BYTES } from '../../etcd/snapshot-file.ts';
-import type { EndpointClient } from '../../health/endpoint.ts';
+import type { EndpointClient } from '../../etcd-client/endpoint.ts';
 import { formatBytes } from '../../terminal/units.ts';
 
 /** Without a byte for this long the member is given up. It reads its disk meanwhile, which on an SD card may stall. */

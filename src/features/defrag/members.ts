@@ -1,6 +1,6 @@
 /** All members of a cluster, of which some endpoints are known: each has to take part before another one is away. */
 import { formatMemberId } from '../../etcd/members.ts';
-import { EndpointError } from '../../health/failure.ts';
+import { EndpointError } from '../../etcd-client/failure.ts';
 import { type ClusterTarget, firstOf, sampleLinks, withLinks } from '../../health/wait.ts';
 
 /** @returns the target with the cluster's own members; as it was if none of them answers */

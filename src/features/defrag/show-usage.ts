@@ -2,10 +2,10 @@
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatBytes } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { EndpointError } from '../../etcd-client/failure.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatTable } from '../../frontends/text.ts';
-import { EndpointError } from '../../health/failure.ts';
 import { sampleLinks, withLinks } from '../../health/wait.ts';
 import type { SpaceTarget } from './free-space.ts';
 import { formatPrefix, readUsage } from './usage.ts';

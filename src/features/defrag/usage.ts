@@ -3,8 +3,8 @@
  * member would have to send the whole database otherwise. No value is kept.
  */
 import { cleanLine } from '../../base/clean.ts';
-import type { EndpointClient } from '../../health/endpoint.ts';
-import type { KeyFacts } from '../../health/key-client.ts';
+import type { EndpointClient } from '../../etcd-client/endpoint.ts';
+import type { KeyFacts } from '../../etcd-client/key-client.ts';
 
 export interface PrefixUsage {
   /** "/registry/pods/"; as in the database. */

@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { pause } from '../../base/parallel.ts';
-import { EndpointError } from '../../health/failure.ts';
+import { EndpointError } from '../../etcd-client/failure.ts';
 import type { Link } from '../../health/link.ts';
 import { type ClusterTarget, firstOf, sampleLinks, withLinks } from '../../health/wait.ts';
 

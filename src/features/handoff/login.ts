@@ -2,10 +2,10 @@
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { listMembers } from '../../etcd/members.ts';
+import { EndpointError } from '../../etcd-client/failure.ts';
+import { changePassword, hasOtherPassword } from '../../etcd-client/users.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { changeCluster } from '../../health/change.ts';
-import { EndpointError } from '../../health/failure.ts';
-import { changePassword, hasOtherPassword } from '../../health/users.ts';
 import { askWithQuorum } from '../../health/wait.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { ClusterState, readMemberAccess } from '../../state/cluster.ts';

@@ -8,7 +8,7 @@ import type { DialEvidence, Evidence, LogLine } from '../../../src/doctor/eviden
 import { gatherDials } from '../../../src/doctor/gather/dials.ts';
 import { type GatherRequest, gatherEvidence } from '../../../src/doctor/gather/index.ts';
 import { sampleMembers } from '../../../src/doctor/gather/samples.ts';
-import { encodeMessage } from '../../../src/health/protobuf.ts';
+import { encodeMessage } from '../../../src/etcd-client/protobuf.ts';
 import { formatDetour } from '../../../src/health/warnings.ts';
 import { DialError, type Transport } from '../../../src/hosts/transport.ts';
 import { type Replies, startFakeEtcd } from '../../health/fake-etcd.ts';

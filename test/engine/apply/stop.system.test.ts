@@ -4,7 +4,7 @@ import { applyPlan } from '../../../src/engine/apply/run.ts';
 import type { ServiceControl } from '../../../src/engine/apply/service.ts';
 import { assertQuorumWithout } from '../../../src/engine/apply/start.ts';
 import { type ApplyContext, REPLAY } from '../../../src/engine/options.ts';
-import { EndpointClient } from '../../../src/health/endpoint.ts';
+import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
 import { observeCluster, waitForQuorum } from '../../../src/health/wait.ts';
 import { DialError, type Transport } from '../../../src/hosts/transport.ts';
 import type { Action } from '../../../src/plan/types.ts';

@@ -1,8 +1,8 @@
 /** Fake hosts on which etcd runs, and which note what is asked of them. */
 import type { Duplex } from 'node:stream';
 import { WizardError } from '../../../src/base/errors.ts';
+import { encodeMessage } from '../../../src/etcd-client/protobuf.ts';
 import type { AdoptOptions } from '../../../src/features/adopt/adopt.ts';
-import { encodeMessage } from '../../../src/health/protobuf.ts';
 import { dialDirectly } from '../../../src/hosts/dial.ts';
 import { DialError, type ExecOptions, type Transport } from '../../../src/hosts/transport.ts';
 import { readPublicKey } from '../../../src/pki/private-key.ts';

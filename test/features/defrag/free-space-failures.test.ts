@@ -1,7 +1,7 @@
 /** A member that refuses a step, or a user who interrupts it. */
 import { expect, it } from 'vitest';
+import { encodeMessage } from '../../../src/etcd-client/protobuf.ts';
 import { freeSpace } from '../../../src/features/defrag/free-space.ts';
-import { encodeMessage } from '../../../src/health/protobuf.ts';
 import { type Replies, startFakeEtcd } from '../../health/fake-etcd.ts';
 import { STATUS } from '../../health/servers.ts';
 

@@ -1,10 +1,10 @@
 /** A cluster at its quota comes back while a client writes all the time. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { pause } from '../../../src/base/parallel.ts';
+import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
 import { freeSpace, type SpaceTarget } from '../../../src/features/defrag/free-space.ts';
 import { withAllMembers } from '../../../src/features/defrag/members.ts';
 import { readUsage } from '../../../src/features/defrag/usage.ts';
-import { EndpointClient } from '../../../src/health/endpoint.ts';
 import { sampleCluster, waitForQuorum } from '../../../src/health/wait.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import { TestCluster } from '../../health/cluster.ts';

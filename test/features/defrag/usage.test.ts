@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
 import { formatPrefix, getPrefix, readUsage } from '../../../src/features/defrag/usage.ts';
-import { EndpointClient } from '../../../src/health/endpoint.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { MemoryEtcd } from '../../support/memory-etcd.ts';
 

@@ -2,7 +2,7 @@
 import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { EndpointClient } from '../../../src/health/endpoint.ts';
+import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
 import type { TestCluster } from '../../health/cluster.ts';
 import { storedObject } from '../../keys/fixtures.ts';
 import { type EtcdVersion, findEtcd } from '../../setup/etcd.ts';

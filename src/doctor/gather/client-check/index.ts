@@ -1,7 +1,7 @@
 /** Measures a client's connection to etcd with exactly its settings, on its own host. Changes nothing. */
 import nativePath, { posix } from 'node:path';
 import { unique } from '../../../base/unique.ts';
-import { parseAddress } from '../../../health/connect.ts';
+import { parseAddress } from '../../../etcd-client/connect.ts';
 import { listFailures } from '../../client/diagnose-client.ts';
 import { type ClientFileRole, type ClientTest, FILE_ROLES, type Probe } from '../../client/evidence.ts';
 import type { ClientConfig, ClientEndpoint, ClientFile } from '../../client/types.ts';

@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { readRegularFile } from '../../../base/regular-file.ts';
 import { isWindows } from '../../../base/system.ts';
-import { openTls, TIMEOUTS } from '../../../health/connect.ts';
+import { openTls, TIMEOUTS } from '../../../etcd-client/connect.ts';
 import { dialDirectly } from '../../../hosts/dial.ts';
 import { MAX_FILE_BYTES } from '../../file-evidence.ts';
 import { readLocalFile } from '../client.ts';

@@ -11,10 +11,10 @@ import { inspectSnapshotFile, readSnapshotFile } from '../../../engine/snapshot/
 import { hasKnownMember } from '../../../etcd/member-id.ts';
 import { formatMemberId, listMembers } from '../../../etcd/members.ts';
 import { formatMoment, parseSnapshotName, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
+import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { createInteraction } from '../../../frontends/run.ts';
 import { DECLINED } from '../../../frontends/run-types.ts';
-import type { EndpointClient } from '../../../health/endpoint.ts';
 import type { ControllerState } from '../../../plan/controller-state.ts';
 import { listConsumerKinds } from '../../../profile/consumers.ts';
 import type { Profile } from '../../../profile/schema.ts';
@@ -181,7 +181,7 @@ async function askCluster<T>(
   const access = await readMemberAccess(profile, state);
   if (access === undefined) return undefined;
   const { askWithQuorum } = await import('../../../health/wait.ts');
-  const { EndpointError } = await import('../../../health/failure.ts');
+  const { EndpointError } = await import('../../../etcd-client/failure.ts');
   try {
     return await askWithQuorum({ members: listMembers(profile), ...access }, ask);
   } catch (thrown) {

@@ -8,7 +8,27 @@ import { EndpointError } from './failure.ts';
 import type { StreamLimits } from './grpc-request.ts';
 import { KeyClient } from './key-client.ts';
 import { Message } from './protobuf.ts';
-import type { StatusFields } from './types.ts';
+
+/** What a member reports of itself. */
+export interface StatusFields {
+  version: string;
+  clusterId: string;
+  memberId: string;
+  /** '0' while there is no leader. */
+  leaderId: string;
+  isLearner: boolean;
+  term: number;
+  raftIndex: number;
+  raftAppliedIndex: number;
+  dbBytes: number;
+  dbInUseBytes: number;
+  /** The size from which on etcd refuses writes. Only etcd 3.6 and later tell it. */
+  dbQuotaBytes?: number;
+  /** Minor version whose format its data has. Only etcd 3.6 and later tell it. */
+  storageVersion?: string;
+  /** NOSPACE, CORRUPT, of the whole cluster. */
+  alarms: string[];
+}
 
 /** `errors`: complaints that are no alarms, such as "etcdserver: no leader". */
 type EtcdStatus = StatusFields & { errors: string[] };
@@ -18,7 +38,7 @@ const ALARMS: Readonly<Record<number, string>> = { 1: 'NOSPACE', 2: 'CORRUPT' };
 const UNAVAILABLE = '14';
 /** For work on the whole database, which may be gigabytes on an SD card. */
 const LONG = { timeoutMs: 60 * 60_000 };
-/** For changes that are not safe to repeat. ./change.ts reads the state before it sends them again. */
+/** For changes that are not safe to repeat. health/change.ts reads the state before it sends them again. */
 const ONCE = { isSentOnce: true };
 
 export class EndpointClient extends KeyClient {

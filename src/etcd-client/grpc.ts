@@ -15,7 +15,7 @@ import {
   TIMEOUTS,
   type Timeouts,
 } from './connect.ts';
-import { codeOf, EndpointError, httpFailure, tlsFailure } from './failure.ts';
+import { codeOf, EndpointError, httpFailure, type TlsState, tlsFailure } from './failure.ts';
 import {
   type Connection,
   type ExchangeLimits,
@@ -24,7 +24,6 @@ import {
   type StreamLimits,
   startSession,
 } from './grpc-request.ts';
-import type { Sample } from './types.ts';
 
 export interface EndpointOptions {
   /** Absent: from this machine. */
@@ -55,7 +54,7 @@ export class GrpcConnection {
   }
 
   /** `verified` only after the first bytes of an answer. */
-  get tls(): Sample['tls'] {
+  get tls(): TlsState {
     if (!this.#current?.hasAnswered) return 'none';
     return this.#address.secure ? 'verified' : 'plain';
   }

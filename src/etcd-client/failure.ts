@@ -8,19 +8,47 @@ import { t } from '../base/language.ts';
 import { toDialError } from '../hosts/dial.ts';
 import type { DialError } from '../hosts/transport.ts';
 import { findAlert } from '../pki/alerts.ts';
-import type { Sample } from './types.ts';
 
-export type Stage = NonNullable<Sample['failedAt']>;
-export type FailureKind = NonNullable<Sample['failure']>;
+/** How far a request got. */
+export type FailureStage = 'dns' | 'tcp' | 'tls' | 'http' | 'etcd';
+
+/** Stable: the health evaluation, the doctor and JSON output rely on it. */
+export type FailureKind =
+  | 'unresolved'
+  | 'refused'
+  | 'timeout'
+  | 'unreachable'
+  | 'prohibited'
+  /** The port is open but nothing comes. */
+  | 'silent'
+  | 'closed'
+  | 'plain-http'
+  | 'tls-on-http'
+  | 'not-tls'
+  | 'handshake'
+  /** We refused the server's certificate. */
+  | 'server-certificate'
+  /** The server refused our client certificate, or wants one. */
+  | 'client-certificate'
+  /** Our own CA, certificate or key cannot be used. */
+  | 'credentials'
+  | 'not-http'
+  | 'not-etcd'
+  /** etcd answered with an error: no leader, timed out. */
+  | 'etcd'
+  /** etcd's own users and roles are on and deny this. */
+  | 'denied';
+
+export type TlsState = 'verified' | 'refused-by-us' | 'refused-by-them' | 'plain' | 'none';
 
 /** A failed dial, handshake, request or call. The message is one sentence without a full stop, safe to show. */
 export class EndpointError extends Error {
-  readonly stage: Stage;
+  readonly stage: FailureStage;
   readonly kind: FailureKind;
   /** Node's or OpenSSL's code, gRPC's number or the HTTP status, for the doctor. */
   readonly code: string | undefined;
 
-  constructor(stage: Stage, kind: FailureKind, message: string, code?: string, cause?: unknown) {
+  constructor(stage: FailureStage, kind: FailureKind, message: string, code?: string, cause?: unknown) {
     super(cleanLine(message), cause === undefined ? undefined : { cause });
     this.name = 'EndpointError';
     this.stage = stage;
@@ -28,7 +56,7 @@ export class EndpointError extends Error {
     this.code = code;
   }
 
-  get tls(): Sample['tls'] {
+  get tls(): TlsState {
     if (this.kind === 'server-certificate' || this.kind === 'credentials') return 'refused-by-us';
     if (this.kind === 'client-certificate') return 'refused-by-them';
     if (this.kind === 'plain-http') return 'plain';
