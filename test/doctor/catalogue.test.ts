@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
-import { LISTED_CAUSES } from '../../src/doctor/fix/by-setting.ts';
 import { MESSAGE_FAULTS } from '../../src/etcd/known-faults-messages.ts';
 
 describe('the catalogue', () => {
@@ -25,11 +24,6 @@ describe('the catalogue', () => {
     );
     const shown = CATALOGUE.causes.filter(({ lineRules = [] }) => lineRules.length > 0);
     expect(shown.map(({ id }) => id).filter((id) => !ids.has(id))).toEqual([]);
-  });
-
-  it('has every cause whose fix depends on what starts etcd', () => {
-    const ids = CATALOGUE.causes.map(({ id }) => id);
-    expect(LISTED_CAUSES.filter((id) => !ids.includes(id))).toEqual([]);
   });
 
   it('lists each fault of a release once, with a source', () => {

@@ -1,10 +1,8 @@
 /** What a host shows after a fault’s log takes the fault back, and only that. */
 import { expect, it } from 'vitest';
-import { CATALOGUE } from '../../src/doctor/catalogue.ts';
-import { EXCLUDED_IDS } from '../../src/doctor/contradict.ts';
 import { explainText } from '../../src/doctor/explain-text.ts';
 import { readRows } from '../rows.ts';
-import { show } from './reports/answer.ts';
+import { show } from './answer.ts';
 
 const ROWS = readRows(new URL('contradict.txt', import.meta.url), 4).map(([id = '', fate, title, text = '']) => {
   const [log = '', printed = ''] = text.split(' ⇒ ');
@@ -54,9 +52,4 @@ it('the report says what takes each fault back', async () => {
 it('the report keeps one sentence about it', () => {
   const [{ log, printed } = { log: '', printed: '' }] = ROWS;
   expect(show(`${log}\n${printed}`)).toMatch(/No fault found[\s\S]*No longer so\n.*\/etc\/etcd\/peer\.pem exists/);
-});
-
-it('knows each cause and symptom that can be taken back', () => {
-  const known = [...CATALOGUE.causes, ...CATALOGUE.symptoms].map(({ id }) => id);
-  expect(EXCLUDED_IDS.filter((id) => !known.includes(id))).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { explainText } from '../../src/doctor/explain-text.ts';
 import { readPrinted } from '../../src/doctor/printed/read.ts';
 import { splitOutputs } from '../../src/doctor/printed/split.ts';
-import { answer, rejected } from './reports/answer.ts';
+import { answer, rejected } from './answer.ts';
 
 const read = (text: string) => readPrinted(splitOutputs(text.split('\n')));
 

@@ -7,7 +7,7 @@ import { parsePaste } from '../../src/doctor/log/lines.ts';
 import { buildReportSections } from '../../src/doctor/render.ts';
 import type { ReportInput } from '../../src/doctor/report-sections.ts';
 import type { Diagnosis, Finding } from '../../src/doctor/types.ts';
-import { writeBriefly } from './reports/brief.ts';
+import { writeBriefly } from './brief.ts';
 
 const EVIDENCE: ReportInput['evidence'] = { door: 'profile', lines: [], dials: [], members: [] };
 const FINDING: Finding = {

@@ -11,7 +11,8 @@ import { suggestNextSteps } from '../../src/doctor/next-step.ts';
 import { buildReportSections } from '../../src/doctor/render.ts';
 import type { ClientSummary, Finding } from '../../src/doctor/types.ts';
 import { formatDiagnosis } from '../../src/frontends/doctor-text.ts';
-import { breakLines, ROWS } from './reports/rows.ts';
+import { FAMILIES } from './cases/families.ts';
+import { breakLines, readTextCases } from './cases/text-cases.ts';
 import { broken } from './rules/break.ts';
 import { FAULTS } from './rules/faults.ts';
 import './rules/faults-files.ts';
@@ -45,7 +46,10 @@ describe('every answer', () => {
     const logLines = readFileSync(new URL('log-lines.txt', import.meta.url), 'utf8').matchAll(
       /^[^#\n]+? \| .+? \| (.+)/gm,
     );
-    const pastes = [...ROWS.map(({ text }) => text), ...[...logLines].map(([, text = '']) => breakLines(text))];
+    const pastes = [
+      ...FAMILIES.flatMap(readTextCases).map(({ text }) => text),
+      ...[...logLines].map(([, text = '']) => breakLines(text)),
+    ];
     const all = pastes.map((text) => explainText(text));
     for (const fault of FAULTS)
       all.push(diagnoseEvidence(await broken(fault.break, { name: 'self-made', ...fault.shape })));

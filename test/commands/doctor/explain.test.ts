@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
-import { rejected } from '../../doctor/reports/answer.ts';
+import { rejected } from '../../doctor/answer.ts';
 import { Home } from '../../support/home.ts';
 
 const home = new Home();

@@ -1,7 +1,7 @@
 /** How the answer to a pasted report is written. */
 import { describe, expect, it } from 'vitest';
 import { explainText } from '../../../src/doctor/explain-text.ts';
-import { report, show } from './answer.ts';
+import { report, show } from '../answer.ts';
 
 describe('the screen says first what to do', () => {
   const listLabels = (text: string) =>

@@ -1,7 +1,7 @@
 /** Units, commands and configuration in a pasted text: what they set is no message of a program. */
 import { describe, expect, it } from 'vitest';
 import { explainText } from '../../../src/doctor/explain-text.ts';
-import { answer } from './answer.ts';
+import { answer } from '../answer.ts';
 
 describe('the name of a setting is no error', () => {
   const NAMES: Readonly<Record<string, string>> = {

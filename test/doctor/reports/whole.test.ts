@@ -9,9 +9,9 @@ import { fillCommands } from '../../../src/doctor/fix/commands.ts';
 import { buildReportSections } from '../../../src/doctor/render.ts';
 import { formatDiagnosis } from '../../../src/frontends/doctor-text.ts';
 import { Home } from '../../support/home.ts';
+import { rejected, report, zap } from '../answer.ts';
+import { writeBriefly } from '../brief.ts';
 import { type Break, broken, down, put, replaceCertificate } from '../rules/break.ts';
-import { rejected, report, zap } from './answer.ts';
-import { writeBriefly } from './brief.ts';
 
 const home = new Home();
 /** What `doctor --explain` prints. */

@@ -144,3 +144,6 @@ export const factsOf = (more: Partial<HostFacts>): HostFacts =>
 export const withFacts = (member: MemberEvidence, more: object): void => {
   member.facts = factsOf({ etcd: { path: '/usr/bin/etcd', version: '3.5.16' }, ...more } as Partial<HostFacts>);
 };
+
+export const getSettingValue = ({ settings }: MemberEvidence, flag: string): string =>
+  settings.find((each) => each.flag === flag)?.value ?? '';

@@ -1,6 +1,5 @@
 import type { DialEvidence } from '../../../src/doctor/evidence.ts';
-import { getSettingValue } from '../../../src/doctor/rules/evidence-queries.ts';
-import { down, factsOf, failDials, redial, relist, set } from './break.ts';
+import { down, factsOf, failDials, getSettingValue, redial, relist, set } from './break.ts';
 import { MEMBERS } from './cluster.ts';
 import { DOWN, fault, settingFault, stops } from './faults.ts';
 

@@ -2,9 +2,8 @@
 
 import type { HostFacts } from '../../../src/base/facts.ts';
 import { parseLine } from '../../../src/doctor/log/read.ts';
-import { getSettingValue } from '../../../src/doctor/rules/evidence-queries.ts';
 import type { Directive } from '../../../src/hosts/discovery/types.ts';
-import { type Break, put, redial, replaceCertificate, set } from './break.ts';
+import { type Break, getSettingValue, put, redial, replaceCertificate, set } from './break.ts';
 import { DAY, NOW } from './cluster.ts';
 import { DOWN, fault, stops } from './faults.ts';
 import { PLAIN } from './faults-cluster.ts';

@@ -1,6 +1,5 @@
 import type { Evidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
-import { getSettingValue } from '../../../src/doctor/rules/evidence-queries.ts';
-import { down, factsOf, redial, relist, set } from './break.ts';
+import { down, factsOf, getSettingValue, redial, relist, set } from './break.ts';
 import { MEMBERS } from './cluster.ts';
 import { DOWN, fault, stops } from './faults.ts';
 import { ALL, PI3 } from './faults-cluster.ts';

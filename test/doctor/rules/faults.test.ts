@@ -10,7 +10,7 @@ import { fillCommands } from '../../../src/doctor/fix/commands.ts';
 import { addPeerTlsCommands } from '../../../src/doctor/fix/peer-tls.ts';
 import { buildReportSections } from '../../../src/doctor/render.ts';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
-import { writeBriefly } from '../reports/brief.ts';
+import { writeBriefly } from '../brief.ts';
 import { type Break, broken, loseQuorum } from './break.ts';
 import type { Issue } from './cluster.ts';
 import { FAULTS } from './faults.ts';

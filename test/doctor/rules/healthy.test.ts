@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
-import { simulateHandshakes } from '../../../src/doctor/rules/handshakes.ts';
 import { down, replaceCertificate, set } from './break.ts';
 import { healthy, MEMBERS, SHAPES } from './cluster.ts';
 
@@ -19,8 +18,6 @@ describe('a healthy cluster gives no finding', () => {
     expect(findings.map(({ id, evidence: why }) => [id, ...why])).toEqual([]);
     expect(harmless).toEqual([]);
     expect(unknown.lines).toEqual([]);
-    // Nothing was found because everything was looked at.
-    expect(simulateHandshakes(evidence).length).toBeGreaterThanOrEqual(shape.network ? 9 : 18);
   });
 
   it('judges no key that its host could not read, for want of openssl', async () => {

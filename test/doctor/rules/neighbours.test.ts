@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
 import type { Evidence, FileEvidence } from '../../../src/doctor/evidence.ts';
-import { getSettingValue } from '../../../src/doctor/rules/evidence-queries.ts';
 import { OID } from '../../../src/pki/oids.ts';
 import {
   type Break,
   broken,
   damagePublicHalf,
+  getSettingValue,
   put,
   redial,
   relist,

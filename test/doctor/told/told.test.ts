@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import type { Told } from '../../../src/doctor/told/types.ts';
-import { answer, rejected, show, zap } from '../reports/answer.ts';
+import { answer, rejected, show, zap } from '../answer.ts';
 
 const LOG = zap('etcdserver/server.go:1', 'some requests were lost on the way', { level: 'info' });
 const read = (...rows: string[]): readonly Told[] => explainText([...rows, '', LOG].join('\n')).evidence.told ?? [];
