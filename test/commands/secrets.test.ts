@@ -144,7 +144,7 @@ it('no planted secret is in output, files, or arguments and environment of other
     for (const more of [['--json'], ['--verbose', '--log-file', `log-${index}`]]) {
       const words = [...command, ...more].map((word) => (word === 'BUNDLE' ? `${index}-${more.length}.tgz` : word));
       const env = { ...ENVIRONMENT(), PATH: `${at('bin')}:${process.env.PATH}` };
-      const { stdout, stderr } = await home.run(words, { env, withoutTranscript: true });
+      const { stdout, stderr } = await home.run(words, { env });
       const label = `${words.slice(0, 2).join(' ')} (${index}) ${more.join(' ')}`;
       expect(stdout + stderr, label).not.toBe('');
       outputs.push([label, stdout + stderr]);

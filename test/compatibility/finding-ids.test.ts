@@ -27,7 +27,7 @@ const CLUSTERS = [
 ];
 
 async function explain(input: string): Promise<Report> {
-  const { stdout } = await home.run(['doctor', '--explain', '-', '--json'], { input, withoutTranscript: true });
+  const { stdout } = await home.run(['doctor', '--explain', '-', '--json'], { input });
   return JSON.parse(stdout);
 }
 

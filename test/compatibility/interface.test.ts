@@ -16,7 +16,7 @@ const flagsIn = (help: string): string[] =>
 describe('released command-line interface', () => {
   it.each(recording.commands)('keeps the arguments and flags of %s', async (command) => {
     const [words = ''] = command.split(/ [<[]/);
-    const { code, stdout, stderr } = await home.run([...words.split(' ').slice(1), '--help']);
+    const { code, stdout, stderr } = await home.pin([...words.split(' ').slice(1), '--help']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(new RegExp(`^Examples:\n {2}${words}`));
     const usage = /^Usage: (.*)/m.exec(stdout)?.[1]?.replace(/ \[(options|command)\]/g, '') ?? '';

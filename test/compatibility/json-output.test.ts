@@ -46,8 +46,7 @@ it.each([
   'vault check ./vault.yaml',
   'vault prepare ./vault.yaml --dry-run',
 ])('%s --json keeps its released fields and exit code', async (args) => {
-  const run = (input?: string) =>
-    home.run([...args.split(' '), '--json'], { withoutTranscript: true, ...(input !== undefined && { input }) });
+  const run = (input?: string) => home.run([...args.split(' '), '--json'], { ...(input !== undefined && { input }) });
   const log = args.endsWith('-') ? readFileSync(join(import.meta.dirname, 'log-lines.txt'), 'utf8') : undefined;
   const { code, stdout } = await run(log);
   // Lines of different clusters contradict each other, so each is explained by itself, too.

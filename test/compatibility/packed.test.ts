@@ -12,7 +12,7 @@ const read = (...path: string[]) => readFileSync(join(...path), 'utf8');
 async function importPacked(cluster: string) {
   copyFileSync(join(import.meta.dirname, 'packed-34db9607', `${cluster}.etcd-wizard`), join(home.path, cluster));
   writeFileSync(join(home.path, 'secret'), 'correct horse\n', { mode: 0o600 });
-  const result = await home.run(['profile', 'import', cluster, '--yes', '--passphrase-file', 'secret']);
+  const result = await home.pin(['profile', 'import', cluster, '--yes', '--passphrase-file', 'secret']);
   expect(result, result.stderr).toMatchObject({ code: 0 });
   return result;
 }

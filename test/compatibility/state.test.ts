@@ -44,7 +44,7 @@ function comparable(value: unknown): unknown {
 }
 
 async function check(command: string): Promise<void> {
-  const { code, stdout, stderr } = await home.run([...command.split(' '), '--json'], { withoutTranscript: true });
+  const { code, stdout, stderr } = await home.run([...command.split(' '), '--json']);
   const answer = { code, document: comparable(JSON.parse(stdout)) };
   expect(answer, stderr).toMatchObject(comparable(recording.expected(command, answer)) as object);
 }
@@ -60,7 +60,7 @@ describe('profiles and state saved by a released version', () => {
   );
 
   it('are enough for certs export to write a client’s files', async () => {
-    expect(await home.run(['certs', 'export', 'homelab', '--client', 'root', '--out', 'root'])).toMatchObject({
+    expect(await home.pin(['certs', 'export', 'homelab', '--client', 'root', '--out', 'root'])).toMatchObject({
       code: 0,
     });
     const [ca, certificate, key] = await Promise.all(
@@ -74,7 +74,7 @@ describe('profiles and state saved by a released version', () => {
 
 it('new continues a draft of a released version and saves its profile', async () => {
   // Enter takes the answer that is offered; the run at the end reaches no host.
-  const { code, stderr } = await home.run(['new', '--plain'], { input: '\n'.repeat(20) });
+  const { code, stderr } = await home.pin(['new', '--plain'], { input: '\n'.repeat(20) });
   expect(code, stderr).toBe(1);
   await check(AFTER_WIZARD);
 });

@@ -49,7 +49,7 @@ it.each<[command: string, file: string, options: string, answer: string]>([
   ['member add', 'new', 'pi3 --address 10.0.31.1', '- {"name":"pi3","address":"10.0.31.1"}'],
   ['member replace', 'new', 'pi2 --address 10.0.31.1', '- {"name":"pi2","address":"10.0.31.1"}'],
 ])('%s %s.yaml %s: %s', async (command, file, options, answer) => {
-  const { code, stderr } = await home.run([
+  const { code, stderr } = await home.pin([
     ...command.split(' '),
     `./${file}.yaml`,
     ...options.split(' ').filter(Boolean),
@@ -67,7 +67,7 @@ it.each<[command: string, reason: string]>([
   ['upgrade ./new.yaml --to 3.5', '"3.5" is no release of etcd.'],
   ['upgrade ./archive.yaml', 'Which release of etcd the members are to get is not known.'],
 ])('%s: %s', async (command, reason) => {
-  const { code, stderr } = await home.run(command.split(' '));
+  const { code, stderr } = await home.pin(command.split(' '));
   expect(stderr).toContain(reason);
   expect([64, 65]).toContain(code);
 });

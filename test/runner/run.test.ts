@@ -8,7 +8,7 @@ const cluster = new MemoryCluster();
 it('a plan that is stopped leaves its error in the log file, and one document with --json', async () => {
   for (const host of Object.values(cluster.hosts)) host.refusesLogins = true;
   const words = ['plan', './lab.yaml', '--accept-new-host-keys', '--json', '--log-file', 'plan.log'];
-  const { code, stdout } = await cluster.run(words, { withoutTranscript: true });
+  const { code, stdout } = await cluster.run(words);
   expect(code).toBe(1);
   expect(JSON.parse(stdout)).not.toHaveProperty('error');
   const lines = (await readFile(join(cluster.path, 'plan.log'), 'utf8')).trimEnd().split('\n');

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll } from 'vitest';
+import { afterAll, beforeAll, expect } from 'vitest';
 import { runCommandLine } from '../../src/cli.ts';
 import { guardEnvironment, must, type Result, type RunOptions, run } from '../setup/process.ts';
-import { expectSame } from './transcript.ts';
+import { formatTranscript } from './transcript.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -18,8 +18,6 @@ export interface CommandOptions extends RunOptions {
   withoutHome?: boolean;
   /** The input is typed at a terminal that cannot move its cursor. */
   isTyped?: boolean;
-  /** The caller compares everything that is printed, or it depends on the time or on the programs that are here. */
-  withoutTranscript?: boolean;
 }
 
 /** One command at a time: the working directory and the environment belong to the process. */
@@ -44,11 +42,16 @@ export class Home {
     return { PATH: process.env.PATH ?? '', LANG: 'C.UTF-8', ...home, ...env };
   }
 
-  async run(args: readonly string[], options: CommandOptions = {}): Promise<Result> {
+  run(args: readonly string[], options: CommandOptions = {}): Promise<Result> {
     const running = previous.then(() => this.#runHere(args, options));
     previous = running.catch(() => undefined);
-    const result = await running;
-    if (!options.withoutTranscript) expectSame(args, result, this.path);
+    return running;
+  }
+
+  /** Runs a command and compares its whole output and exit code with a snapshot. For the one test that is about that text. */
+  async pin(args: readonly string[], options: CommandOptions = {}): Promise<Result> {
+    const result = await this.run(args, options);
+    expect.soft(formatTranscript(args, result, this.path)).toMatchSnapshot();
     return result;
   }
 

@@ -34,7 +34,7 @@ export class HostedHome<Name extends string> extends Home {
   /** @returns a command line and all that came of it */
   async show(line: string, options: CommandOptions = {}): Promise<string> {
     const words = line.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", '')) ?? [];
-    const { code, stdout, stderr } = await this.run(words, { ...options, withoutTranscript: true });
+    const { code, stdout, stderr } = await this.run(words, options);
     const parts = Object.entries({
       output: stdout,
       messages: sortByHost(stderr, this.kinds),

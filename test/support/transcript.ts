@@ -1,13 +1,9 @@
-/** Whatever a command prints in a quick test is kept beside it, whole: a test that looks for one sentence also fails for a wrong one beside it. */
+/** Makes the output of commands comparable between runs. */
 import { userInfo } from 'node:os';
-import { expect, TestRunner } from 'vitest';
 import type { Result } from '../setup/process.ts';
 
-/** Compares a command's output with that of the last accepted run of the same test. */
-export function expectSame(args: readonly string[], { code, stdout, stderr }: Result, home: string): void {
-  const test = TestRunner.getCurrentTest();
-  // What is run before the tests begin is no result. Real programs answer with other ids, sizes and versions each time.
-  if (test === undefined || test.file.projectName !== 'quick') return;
+/** @returns the command line, its output and its exit code as one text */
+export function formatTranscript(args: readonly string[], { code, stdout, stderr }: Result, home: string): string {
   const parts = Object.entries({ stdout, stderr: sortByHost(stderr) }).flatMap(([name, text]) =>
     text === '' ? [] : [`--- ${name}`, text],
   );
@@ -20,8 +16,7 @@ export function expectSame(args: readonly string[], { code, stdout, stderr }: Re
     .replaceAll(/(?<="(?:at|elapsedMs|latencyMs)": ?)[\d.]+/g, '0');
   // Tables are as wide as their widest value.
   const latencies = / *\b\d+\.\d ms\b */g;
-  const text = latencies.test(named) ? named.replaceAll(latencies, ' LATENCY ').replaceAll(/ {2,}/g, '  ') : named;
-  expect.soft(text).toMatchSnapshot();
+  return latencies.test(named) ? named.replaceAll(latencies, ' LATENCY ').replaceAll(/ {2,}/g, '  ') : named;
 }
 
 /** Who runs the tests logs in to hosts as that user. */

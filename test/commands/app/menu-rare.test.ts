@@ -11,7 +11,7 @@ describe('for a cluster that runs', () => {
   beforeAll(() => cluster.run(['replay', 'lab', '--accept-new-host-keys', '--yes']), 120_000);
   /** The input ends at the first question, so that nothing changes. @returns the plan, or why there is none */
   const read = async (args: string[], input: string) => {
-    const { stdout } = await cluster.run(args, { isTyped: true, input, withoutTranscript: true });
+    const { stdout } = await cluster.run(args, { isTyped: true, input });
     return cluster.nameWords(stdout);
   };
 
@@ -41,7 +41,7 @@ describe('for a profile', () => {
     await mkdir(folder, { recursive: true });
     await writeFile(join(folder, 'lab.yaml'), `schemaVersion: 1\nname: lab\n${fields}\n`);
     const input = `${['lab', ...lines].join('\n')}\n`;
-    return home.run(['--plain'], { isTyped: true, input, env: { EDITOR: 'true' }, withoutTranscript: true });
+    return home.run(['--plain'], { isTyped: true, input, env: { EDITOR: 'true' } });
   }
 
   it('with an error it offers only to check, forget or change it', async () => {

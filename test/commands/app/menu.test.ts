@@ -7,7 +7,7 @@ import { Home } from '../../support/home.ts';
 
 const home = new Home();
 const draft = () => readFile(join(home.path, '.local/state/etcd-wizard/wizard-draft.json'), 'utf8').catch(() => '');
-const menu = (...lines: string[]) => home.run(['--plain'], { input: `${lines.join('\n')}\n` });
+const menu = (...lines: string[]) => home.pin(['--plain'], { input: `${lines.join('\n')}\n` });
 
 const readLabel = (line: string): string => line.replace(/^ +\d+\. /, '').trim();
 
@@ -22,7 +22,7 @@ beforeEach(async () => {
       hosts: [{ address: '10.0.11.1', dnsNames: ['etcd1.home'], ssh }],
     }),
   );
-  expect((await home.run(['new', '--answers', 'answers.json', '--save-only'])).code).toBe(0);
+  expect((await home.pin(['new', '--answers', 'answers.json', '--save-only'])).code).toBe(0);
   // The first command loads every module.
 }, 60_000);
 
@@ -70,7 +70,7 @@ describe('etcd-wizard --plain with piped input', () => {
   });
 
   it('prints the third form of the fifth hand-off, and saves it as the entry after the forms', async () => {
-    const { stdout } = await home.run(['handoff', 'dns', 'homelab', '--format', 'dnsmasq']);
+    const { stdout } = await home.pin(['handoff', 'dns', 'homelab', '--format', 'dnsmasq']);
     expect(stdout).toContain('etcd1.home');
     expect((await menu('2', '5', '5', '3', '6', 'copies/numbered')).stdout).toBe(stdout);
     expect((await readFile(join(home.path, 'copies/numbered'), 'utf8')).trim()).toBe(stdout.trim());
@@ -152,6 +152,6 @@ describe('etcd-wizard --plain with piped input', () => {
     expect((await menu('homelab', 'delete', 'n', '<', 'q')).stderr).toContain('Nothing was changed.');
     const { stderr } = await menu('homelab', 'delete', 'y', 'q');
     expect(stderr).toMatch(/Deleted .*homelab\.yaml/);
-    expect((await home.run(['profile', 'list', '--json'])).stdout).toContain('"profiles":[]');
+    expect((await home.pin(['profile', 'list', '--json'])).stdout).toContain('"profiles":[]');
   });
 });

@@ -15,9 +15,9 @@ beforeEach(async () => {
   await cluster.configure(`certificates: { clients: [{ commonName: root }, { commonName: backup }] }
 snapshots: { every: 1d, keep: 3, copies: { to: /mnt/disk, keep: 4 } }
 notify: { to: "ntfy:https://ntfy.example/lab" }`);
-  await cluster.run(['profile', 'import', './lab.yaml', '--yes']);
+  await cluster.pin(['profile', 'import', './lab.yaml', '--yes']);
   // Its menus ask about host keys otherwise.
-  await cluster.run(['certs', 'list', 'lab', '--accept-new-host-keys']);
+  await cluster.pin(['certs', 'list', 'lab', '--accept-new-host-keys']);
 });
 
 it('does what is chosen there, and asks for what it needs', async () => {

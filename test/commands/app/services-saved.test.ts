@@ -72,7 +72,7 @@ describe('with Vault', () => {
   it('asks no command to confirm an address that was saved in the app', async () => {
     const prepare = async (name: string) => {
       const line = ['vault', 'prepare', name, '--dry-run', '--json'];
-      return (await cluster.run(line, { env: { VAULT_TOKEN: 'root' }, withoutTranscript: true })).code;
+      return (await cluster.run(line, { env: { VAULT_TOKEN: 'root' } })).code;
     };
     await writeFile(at('attic.yaml'), JSON.stringify(profile()));
     expect(await prepare('./attic.yaml')).not.toBe(2);

@@ -8,7 +8,7 @@ it.each([
   ['zsh', /^autoload -Uz bashcompinit/],
   ['fish', /^complete -c etcd-wizard/m],
 ])('prints the completion of all commands for %s', async (shell, sign) => {
-  const { code, stdout, stderr } = await home.run(['completion', shell], { withoutTranscript: true });
+  const { code, stdout, stderr } = await home.run(['completion', shell]);
   expect([code, stderr]).toEqual([0, '']);
   expect(stdout).toMatch(sign);
   expect(stdout).toContain('rotate-ca');

@@ -12,8 +12,7 @@ import { CAUTIOUS, fakeIo } from '../app/fake-io.ts';
 
 const cluster = new FakeCluster();
 const state = new ClusterState(join(cluster.path, '.local/state/etcd-wizard'), 'lab');
-const run = (line: string, options: CommandOptions = {}) =>
-  cluster.run(line.split(' '), { ...options, withoutTranscript: true });
+const run = (line: string, options: CommandOptions = {}) => cluster.run(line.split(' '), options);
 const forgetHealthy = () => rm(join(state.folder, 'last-healthy.json'), { force: true });
 const stop = async () => {
   await cluster.etcd.halt('pi2');

@@ -11,7 +11,7 @@ async function show(args: string, user = 1000): Promise<string> {
   pretendPlatform('linux');
   vi.spyOn(process, 'getuid').mockReturnValue(user);
   try {
-    const { code, stdout, stderr } = await home.run(args.split(' '), { withoutTranscript: true });
+    const { code, stdout, stderr } = await home.run(args.split(' '));
     return `$ etcd-wizard ${args}\n${stdout}${stderr}exit ${code}\n`;
   } finally {
     process.getuid = getuid;

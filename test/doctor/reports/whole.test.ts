@@ -16,7 +16,7 @@ import { type Break, broken, down, put, replaceCertificate } from '../rules/brea
 const home = new Home();
 /** What `doctor --explain` prints. */
 const explain = async (...rows: string[]): Promise<string> =>
-  (await home.run(['doctor', '--explain', rows.join('\n')])).stdout;
+  (await home.pin(['doctor', '--explain', rows.join('\n')])).stdout;
 
 /** What `doctor PROFILE` prints. */
 const measured = async (change: Break): Promise<string> => {

@@ -48,7 +48,7 @@ it('shows what is left of each certificate, and the command for what comes next'
 
 it('writes no reminder for a cluster without certificates', async () => {
   cluster.clear('.local');
-  const { code, stderr } = await cluster.run([...LIST.split(' '), '--ics', 'etcd.ics'], { withoutTranscript: true });
+  const { code, stderr } = await cluster.run([...LIST.split(' '), '--ics', 'etcd.ics']);
   expect([code, stderr]).toEqual([
     1,
     '✗ lab has no certificates yet.\n  Next:\n    A replay makes them:\n    etcd-wizard replay ./lab.yaml\n',
@@ -59,7 +59,7 @@ it('reports a change of the CA that is under way, also in JSON', async () => {
   const part = { certificatePem: cluster.authority?.caPem ?? '' };
   const rotation = { phase: 'trust', since: Date.UTC(2026, 0, 2), verified: true } as const;
   await cluster.state.cas.saveRotation({ ...rotation, cas: { client: { from: part, to: part } } });
-  const { stdout } = await cluster.run([...LIST.split(' '), '--json'], { withoutTranscript: true });
+  const { stdout } = await cluster.run([...LIST.split(' '), '--json']);
   expect(JSON.parse(stdout).rotation).toEqual(rotation);
   expect(await cluster.show(LIST)).toMatch(
     /\nThe CA is being replaced: phase 1 of 3,.* certs rotate-ca \.\/lab\.yaml\n/s,
@@ -69,9 +69,7 @@ it('reports a change of the CA that is under way, also in JSON', async () => {
 it('exits with 6 for a host that cannot be read, and names it and the reminder in JSON', async () => {
   await certify(pi1, { server: 0, peer: 0, client: 0 });
   pi2.refusesLogins = true;
-  const { code, stdout } = await cluster.run([...LIST.split(' '), '--json', '--ics', 'etcd.ics'], {
-    withoutTranscript: true,
-  });
+  const { code, stdout } = await cluster.run([...LIST.split(' '), '--json', '--ics', 'etcd.ics']);
   const { certificates, notLookedAt, reminder, ...rest } = JSON.parse(stdout);
   expect([code, rest]).toEqual([6, { clients: expect.any(Array) }]);
   expect(notLookedAt).toEqual([
@@ -100,7 +98,6 @@ it('gives the reminder of each cluster an id of its own, by the token that it ru
 it('blames no host for an interruption', async () => {
   const { stdout } = await cluster.run(['certs', 'list', './lab.yaml', '--json'], {
     signal: AbortSignal.abort(),
-    withoutTranscript: true,
   });
   expect(JSON.parse(stdout).error.code).toBe('interrupted');
 });

@@ -10,8 +10,7 @@ import type { CommandOptions } from '../../support/home.ts';
 const cluster = new FakeCluster();
 const at = (name: string) => join(cluster.path, name);
 const state = new ClusterState(at('.local/state/etcd-wizard'), 'lab');
-const run = (line: string, options: CommandOptions = {}) =>
-  cluster.run(line.split(' '), { ...options, withoutTranscript: true });
+const run = (line: string, options: CommandOptions = {}) => cluster.run(line.split(' '), options);
 const readServer = () => cluster.hosts.pi1.files.get('/etc/etcd/ssl/server.pem')?.text;
 
 let built: Moment;

@@ -40,9 +40,7 @@ it('writes a .p12 file with the password of a file, and keeps keys from other us
 it.each(['--all --due', '--dry-run --due', '--all --timer', '--due --timer', '--remove', '--due --remove'])(
   'renew refuses %s',
   async (options) => {
-    const { code, stdout } = await cluster.run(`certs renew ./lab.yaml --json ${options}`.split(' '), {
-      withoutTranscript: true,
-    });
+    const { code, stdout } = await cluster.run(`certs renew ./lab.yaml --json ${options}`.split(' '));
     expect([code, JSON.parse(stdout).error]).toEqual([
       64,
       {

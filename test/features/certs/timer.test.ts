@@ -120,7 +120,7 @@ it('names the command for another scheduler on a computer without systemd and cr
 });
 
 it('reports a timer that was chosen in the wizard in lines of the summary, also if it fails', async () => {
-  await cluster.run(['certs', 'list', './lab.yaml', '--accept-new-host-keys'], { withoutTranscript: true });
+  await cluster.run(['certs', 'list', './lab.yaml', '--accept-new-host-keys']);
   vi.stubEnv('PATH', `${at('bin')}:${process.env.PATH}`);
   onTestFinished(() => void vi.unstubAllEnvs());
   const environment = { HOME: cluster.path, PATH: process.env.PATH };

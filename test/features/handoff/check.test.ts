@@ -43,8 +43,7 @@ it('names what kubeadm would refuse of a member’s names', async () => {
   ]);
 });
 
-const readJson = async (line: string) =>
-  JSON.parse((await cluster.run(`handoff ${line} --json`.split(' '), { withoutTranscript: true })).stdout);
+const readJson = async (line: string) => JSON.parse((await cluster.run(`handoff ${line} --json`.split(' '))).stdout);
 
 it.each([
   ['etcdctl', 'root, patroni', 'root'],

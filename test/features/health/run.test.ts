@@ -37,7 +37,7 @@ it('tells a healthy cluster from one without a member, without a quorum and with
 
 it('checks the cluster that is meant: a profile, addresses, or the only saved one', async () => {
   cluster.clear('.config');
-  const exported = await cluster.run(['certs', 'export', './lab.yaml', '--client', 'root', '--out', 'root']);
+  const exported = await cluster.pin(['certs', 'export', './lab.yaml', '--client', 'root', '--out', 'root']);
   expect(exported.code, exported.stderr).toBe(0);
   const url = etcd.members[0]?.clientUrl ?? '';
   const files = '--cacert root/ca.pem --cert root/root.pem --key root/root-key.pem';
@@ -46,16 +46,16 @@ it('checks the cluster that is meant: a profile, addresses, or the only saved on
     await show(`health ./lab.yaml --endpoints ${url}`),
     await show('health', { env: { ETCDCTL_ENDPOINTS: url, ETCDCTL_CACERT: 'root/none.pem' } }),
   ];
-  await cluster.run(['profile', 'import', './lab.yaml', '--yes']);
+  await cluster.pin(['profile', 'import', './lab.yaml', '--yes']);
   shown.push(await show('health'));
-  await cluster.run(['profile', 'import', './lab.yaml', '--name', 'attic', '--yes']);
+  await cluster.pin(['profile', 'import', './lab.yaml', '--name', 'attic', '--yes']);
   shown.push(await show('health'), await show('health attic'), await show('health attic --json'));
   await expect(shown.join('\n')).toMatchFileSnapshot('target.txt');
 });
 
 it('reports what the hosts do by themselves', async () => {
   await cluster.configure('snapshots: { every: 1d, keep: 3 }\nnotify: { to: "ntfy:https://ntfy.example/lab" }');
-  await cluster.run(['certs', 'list', './lab.yaml', '--accept-new-host-keys']);
+  await cluster.pin(['certs', 'list', './lab.yaml', '--accept-new-host-keys']);
   const now = Math.floor(Date.now() / 1000);
   hosts.pi1.answer = () => ({ stdout: `ok ${now} Saved revision 7.\n` });
   hosts.pi2.answer = () => ({ stdout: `failed ${now} The disk is full.\n` });
@@ -66,8 +66,8 @@ it('reports what the hosts do by themselves', async () => {
 
 it('goes on until it is interrupted', async () => {
   const signal = AbortSignal.timeout(1500);
-  const options = { signal, withoutTranscript: true };
-  const { code, stdout } = await cluster.run([...HEALTH.split(' '), '--watch', '--interval', '0.2'], options);
+  const options = { signal };
+  const { code, stdout } = await cluster.pin([...HEALTH.split(' '), '--watch', '--interval', '0.2'], options);
   expect(code).toBe(0);
   expect(stdout.match(/^● healthy/gm)?.length).toBeGreaterThan(1);
 });

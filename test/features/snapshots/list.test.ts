@@ -81,7 +81,7 @@ it('lists only the copies with --from, also without a schedule, and fails if the
   const file = 'lab-pi1-20260102T143000Z-r7-0123456789ab.db';
   const list = async () => {
     const line = `${LIST} --from /mnt/no-disk --json`.split(' ');
-    const { code, stdout } = await cluster.run(line, { withoutTranscript: true });
+    const { code, stdout } = await cluster.run(line);
     return [code, JSON.parse(stdout)];
   };
   pi1.answer = () => ({ stdout: file });

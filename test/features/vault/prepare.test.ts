@@ -101,7 +101,7 @@ it('writes the name of the logins into a saved profile', async () => {
     ['roles', { auth: 'approle', roles: PER_HOST }],
   ] as const) {
     configure(fields);
-    await home.run(['profile', 'import', './lab.yaml', '--name', name, '--yes']);
+    await home.pin(['profile', 'import', './lab.yaml', '--name', name, '--yes']);
     shown.push(await prepare('--yes', { profile: name }), await home.show(`profile show ${name}`));
   }
   await expect(shown.join('\n')).toMatchFileSnapshot('prepare-saved.txt');

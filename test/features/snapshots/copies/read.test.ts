@@ -13,7 +13,7 @@ const { pi1, pi2 } = cluster.hosts;
 const path = join(cluster.path, NAME);
 const asked: string[] = [];
 const restore = (options = '') =>
-  cluster.run([
+  cluster.pin([
     ...['snapshot', 'restore', './lab.yaml', NAME, '--dry-run', '--accept-new-host-keys'],
     ...options.split(' ').filter(Boolean),
   ]);
