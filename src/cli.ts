@@ -7,7 +7,7 @@ import { isSea } from 'node:sea';
 import { speakLanguage } from './base/choose-language.ts';
 import { clean } from './base/clean.ts';
 import { asWizardError, EXIT } from './base/errors.ts';
-import { setExecutable } from './base/program-name.ts';
+import { setCommandNames, setExecutable } from './base/program-name.ts';
 import { hideSecrets } from './base/secrets/hide.ts';
 import { registerSecret } from './base/secrets/known.ts';
 import { isSecretName } from './base/secrets/names.ts';
@@ -68,6 +68,7 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
   registerMistyped(argv);
   // This variable turns off certificate verification in Node. Servers that get passwords or send archives are always verified.
   delete environment.NODE_TLS_REJECT_UNAUTHORIZED;
+  setCommandNames((await import('./commands/names.ts')).COMMAND_NAMES);
   const makeIo = (flags: GlobalFlags): CommandIo => ({
     ...streams,
     out: print(stdout, flags),

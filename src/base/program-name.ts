@@ -1,11 +1,15 @@
 import { quote } from './quote.ts';
 import { isPowerShell, isWindows, quoteForPowerShell } from './system.ts';
 
-const COMMANDS =
-  'adopt|certs|completion|defrag|doctor|drill|handoff|health|member|new|notify|plan|profile|replay|restart|shell|snapshot|try|uninstall|upgrade|vault';
-const COMMAND = new RegExp(`(?<![\\w./-])etcd-wizard (?=(?:${COMMANDS})\\b|--)`, 'g');
+const matchCommands = (names: string) => new RegExp(`(?<![\\w./-])etcd-wizard (?=(?:${names})\\b|--)`, 'g');
 
+let command = matchCommands('[a-z]+');
 let executable: string | undefined;
+
+/** Distinguishes command lines from sentences that mention the program. Until then any word counts as a command. */
+export function setCommandNames(names: readonly string[]): void {
+  command = matchCommands(names.join('|'));
+}
 
 /** For the single executable, which may lie anywhere and have any name. @param name as the user typed it */
 export function setExecutable(name: string): void {
@@ -27,7 +31,7 @@ function getProgramName(environment: NodeJS.ProcessEnv): string {
 /** Writes this program's commands in a text as the user can type them. */
 export const nameProgram = (text: string, environment: NodeJS.ProcessEnv = process.env): string =>
   (isPowerShell(environment) ? text.replace(EVALUATION, '$1 | Out-String | Invoke-Expression') : text).replace(
-    COMMAND,
+    command,
     () => `${getProgramName(environment)} `,
   );
 

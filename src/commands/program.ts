@@ -6,6 +6,7 @@ import { LANGUAGES, t } from '../base/language.ts';
 import { CORE_FEATURES, MAINTENANCE_FEATURES } from '../features/index.ts';
 import { type CommandIo, type GlobalFlags, nameCommands } from '../frontends/io.ts';
 import { CliCommand } from '../runner/cli-command.ts';
+import type { Feature } from '../runner/feature.ts';
 import { addCompletionCommand } from './completion/command.ts';
 import { addDoctorCommand } from './doctor/command.ts';
 import { addNewCommand } from './new/command.ts';
@@ -45,11 +46,16 @@ export function createProgram(version: string, start: ConstructorParameters<type
     );
   addNewCommand(program);
   addTryCommand(program);
-  for (const feature of CORE_FEATURES) feature.addCommands(program);
+  addFeatureCommands(program, CORE_FEATURES);
   addDoctorCommand(program);
-  for (const feature of MAINTENANCE_FEATURES) feature.addCommands(program);
+  addFeatureCommands(program, MAINTENANCE_FEATURES);
   addCompletionCommand(program);
   return program;
+}
+
+function addFeatureCommands(program: CliCommand, features: readonly Feature[]): void {
+  for (const { commands } of features)
+    for (const [name, define] of Object.entries(commands)) define(program.command(name));
 }
 
 /** @returns the exit code. @throws whatever the command throws */

@@ -7,6 +7,9 @@ import type { CommandIo } from '../frontends/io.ts';
 
 type ConfirmIo = Pick<CommandIo, 'flags' | 'interactive' | 'stdin' | 'stderr' | 'signal' | 'environment'>;
 
+/** `--yes` forbids questions that it does not answer. */
+export const canAsk = ({ interactive, flags }: CommandIo): boolean => interactive && !flags.json && !flags.yes;
+
 /** Asks the user unless `--yes` is given. @throws WizardError `no-terminal` without a terminal and without `--yes` */
 export async function confirmAction(io: ConfirmIo, question: string): Promise<boolean> {
   if (io.flags.yes) return true;

@@ -11,7 +11,8 @@ import type { CliCommand } from './cli-command.ts';
 
 /** Loaded at every start, so it imports its work lazily. */
 export interface Feature {
-  addCommands(program: CliCommand): void;
+  /** By name: adds the command's arguments, flags, help and subcommands. */
+  commands: Readonly<Record<string, (command: CliCommand) => void>>;
   /** Its entries in the menu of a saved cluster. */
   menu?: readonly MenuItem[];
   /** What the app's screens can start. */

@@ -23,9 +23,6 @@ export interface OperationRequest extends ConvergeRequest {
   around?(converge: Converge, run: RunContext): Promise<RunEnd>;
 }
 
-/** `--yes` forbids questions that it does not answer. */
-export const canAsk = ({ interactive, flags }: CommandIo): boolean => interactive && !flags.json && !flags.yes;
-
 /** @throws WizardError */
 export async function startRequest(
   io: CommandIo,

@@ -1,8 +1,10 @@
 /** Commands in texts, as the user can type them. */
 import { expect, it } from 'vitest';
-import { nameProgram } from '../../src/base/program-name.ts';
+import { nameProgram, setCommandNames } from '../../src/base/program-name.ts';
+import { COMMAND_NAMES } from '../../src/commands/names.ts';
 import { pretendPlatform } from '../setup/platform.ts';
 
+setCommandNames(COMMAND_NAMES);
 const npmStart = { npm_lifecycle_event: 'start', npm_package_name: 'etcd-wizard' };
 
 it.each([

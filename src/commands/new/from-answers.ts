@@ -9,6 +9,7 @@ import { replayOperation } from '../../features/replay/operations.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { canUseInk } from '../../frontends/run.ts';
+import { canAsk } from '../../runner/confirm.ts';
 import { toFilledDraft } from '../../wizard/answers-file.ts';
 import { reduce } from '../../wizard/reducer.ts';
 import { buildProfile } from '../../wizard/to-profile.ts';
@@ -26,7 +27,7 @@ export async function createFromAnswers(given: CommandIo, options: NewOptions): 
   const interactive = given.interactive && options.answers !== '-';
   const io: CommandIo = { ...given, interactive, remembered: new RememberedSecrets() };
   const services = createAppServices(io);
-  const mayAsk = io.interactive && !io.flags.yes && !io.flags.json && options.saveOnly !== true;
+  const mayAsk = canAsk(io) && options.saveOnly !== true;
   const filled = await readPresetAnswers(io, options, services, mayAsk);
   if (mayAsk) {
     const draft = toFilledDraft(filled);

@@ -5,9 +5,8 @@ import type { AccessOptions } from '../../runner/connect-options.ts';
 import { alertsOperation } from './operations.ts';
 import type { NotifyOptions } from './run.ts';
 
-export function addNotifyCommand(program: CliCommand): void {
-  program
-    .command('notify')
+export function defineNotifyCommand(command: CliCommand): void {
+  command
     .profileArgument()
     .description('have the hosts watch each other, and write to you when the cluster needs help')
     .examples(

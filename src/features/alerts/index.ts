@@ -2,11 +2,11 @@
 
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
-import { addNotifyCommand } from './command.ts';
+import { defineNotifyCommand } from './command.ts';
 import { alertsOperation } from './operations.ts';
 
 export const alerts: Feature = {
-  addCommands: addNotifyCommand,
+  commands: { notify: defineNotifyCommand },
   menu: [
     {
       id: 'notify',

@@ -15,11 +15,11 @@ import {
   type NotifyService,
   needsSecret,
 } from '../../profile/notify-services.ts';
-import { parseProfile } from '../../profile/parse.ts';
-import type { Profile, ProfileFile } from '../../profile/schema.ts';
+import type { ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
-import { createOwnFileError } from '../../runner/own-file-error.ts';
-import { canAsk, type OperationRequest } from '../../runner/run.ts';
+import { canAsk } from '../../runner/confirm.ts';
+import { createOwnFileError, parseChangedProfile } from '../../runner/profile-edit.ts';
+import type { OperationRequest } from '../../runner/run.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
 
 export interface NotifyOptions {
@@ -47,7 +47,9 @@ export async function buildRequest(
     });
   const apply = (file: ProfileFile) => withNotify(file, options);
   const file = apply(loaded.file);
-  const profile = parseChanged(file);
+  const profile = parseChangedProfile(file, t`The hosts cannot write like this.`, (field) =>
+    field.replace(/^notify\./, '--'),
+  );
   if (!loaded.stored && JSON.stringify(file.notify) !== JSON.stringify(loaded.file.notify))
     throw createOwnFileError(loaded, [
       ...(file.notify
@@ -111,16 +113,6 @@ function withNotify(file: ProfileFile, { to, server, login, off }: NotifyOptions
   return isSame
     ? file
     : { ...rest, notify: { to, ...(server && { server }), ...(login && { login }), language: getLanguage() } };
-}
-
-/** @throws WizardError `usage` that names the flags */
-function parseChanged(file: ProfileFile): Profile {
-  const parsed = parseProfile(file);
-  if (parsed.ok) return parsed.profile;
-  const problems = parsed.problems.map(
-    ({ field, expected }) => t`${field.replace(/^notify\./, '--')}: expected ${expected}.`,
-  );
-  throw new WizardError('usage', t`The hosts cannot write like this.`, { why: problems.join('\n') });
 }
 
 const PROMPTS: Partial<Record<NotifyService, string>> = {

@@ -14,10 +14,9 @@ const TEXTFILE = [
   'also write the dates for the textfile collector of Prometheus’ node_exporter',
 ] as const;
 
-export function addCertsCommands(program: CliCommand): void {
+export function defineCertsCommands(certs: CliCommand): void {
   const exportExample = 'etcd-wizard certs export homelab --client root --out ./root';
-  const certs = program
-    .command('certs')
+  certs
     .description('list, renew and export certificates')
     .examples('etcd-wizard certs list homelab', 'etcd-wizard certs renew homelab --yes', exportExample);
   certs

@@ -2,11 +2,11 @@
 
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
-import { addCertsCommands } from './command.ts';
+import { defineCertsCommands } from './command.ts';
 import { revokeOperation, rotateCaOperation } from './operations.ts';
 
 export const certs: Feature = {
-  addCommands: addCertsCommands,
+  commands: { certs: defineCertsCommands },
   menu: [
     {
       id: 'certificates',

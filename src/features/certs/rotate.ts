@@ -3,6 +3,7 @@ import { quote } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import { openProfile } from '../../profile/store.ts';
+import { canAsk } from '../../runner/confirm.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { planRequest, runRequest } from '../../runner/run.ts';
@@ -36,6 +37,6 @@ export async function rotateCa(given: CommandIo, name: string, options: RotateOp
     return planRequest(io, await preparePhase(io, name, wanted, access), options);
   }
   // In a terminal the plan of each phase asks whether to go on.
-  const goesOn = options.allPhases === true || (io.interactive && !io.flags.yes && !io.flags.json);
+  const goesOn = options.allPhases === true || canAsk(io);
   return runRequest(io, await buildRequest(io, loaded, name, { ...options, ...wanted, goesOn }), options);
 }

@@ -3,7 +3,7 @@
 import type { NoOptions } from '../../../components/operations.ts';
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
-import { addDefragCommand } from './command.ts';
+import type { DefragOptions } from './run.ts';
 
 declare module '../../../components/operations.ts' {
   interface Operations {
@@ -12,7 +12,27 @@ declare module '../../../components/operations.ts' {
 }
 
 export const defrag: Feature = {
-  addCommands: addDefragCommand,
+  commands: {
+    defrag: (command) =>
+      command
+        .profileArgument('[profile]')
+        .description(
+          'bring a full or swollen database back: compact, defragment one member after another, clear the alarm',
+        )
+        .examples(
+          'etcd-wizard defrag homelab',
+          'etcd-wizard defrag homelab --dry-run',
+          'etcd-wizard defrag homelab --usage',
+          'etcd-wizard defrag --endpoints https://10.0.11.1:2379 --cacert ca.pem --cert root.pem --key root-key.pem',
+        )
+        .option('--endpoints <urls>', 'addresses, separated by commas; or set ETCDCTL_ENDPOINTS')
+        .credentialOptions()
+        .dryRunOption()
+        .option('--usage', 'show which keys fill the database, and change nothing')
+        .runs(async (io, profile: string | undefined, options: DefragOptions) =>
+          (await import('./run.ts')).runDefrag(io, profile, options),
+        ),
+  },
   menu: [
     {
       id: 'defrag',

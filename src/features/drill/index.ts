@@ -13,17 +13,18 @@ declare module '../../../components/operations.ts' {
 const operation = defineOperation(() => import('./run.ts'));
 
 export const drill: Feature = {
-  addCommands: (program) =>
-    program
-      .command('drill')
-      .profileArgument()
-      .description(
-        'prove that the cluster survives the loss of each member, that snapshots restore and certificates renew',
-      )
-      .examples('etcd-wizard drill homelab', 'etcd-wizard drill homelab --dry-run')
-      .accessOptions()
-      .dryRunOption()
-      .runs(operation.run),
+  commands: {
+    drill: (command) =>
+      command
+        .profileArgument()
+        .description(
+          'prove that the cluster survives the loss of each member, that snapshots restore and certificates renew',
+        )
+        .examples('etcd-wizard drill homelab', 'etcd-wizard drill homelab --dry-run')
+        .accessOptions()
+        .dryRunOption()
+        .runs(operation.run),
+  },
   menu: [
     {
       id: 'drill',

@@ -52,9 +52,8 @@ const KINDS: Record<HandoffKind, { description: string; install?: string; lines:
   },
 };
 
-export function addHandoffCommands(program: CliCommand): void {
-  const handoff = program
-    .command('handoff')
+export function defineHandoffCommands(handoff: CliCommand): void {
+  handoff
     .description('settings for etcdctl, kubeadm, K3s, Patroni, Prometheus, DNS and Ansible')
     .examples(...Object.values(KINDS).map(({ lines }) => lines[0] ?? ''));
   for (const kind of HANDOFFS) {

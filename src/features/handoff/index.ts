@@ -2,10 +2,10 @@
 
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
-import { addHandoffCommands } from './command.ts';
+import { defineHandoffCommands } from './command.ts';
 
 export const handoff: Feature = {
-  addCommands: addHandoffCommands,
+  commands: { handoff: defineHandoffCommands },
   menu: [
     {
       id: 'handoffs',

@@ -25,9 +25,8 @@ const EXAMPLES = {
   ],
 } as const;
 
-export function addMemberCommands(program: CliCommand): void {
-  const member = program
-    .command('member')
+export function defineMemberCommands(member: CliCommand): void {
+  member
     .description('add, remove or replace a member of a running cluster; its data stays, no other member is restarted')
     .examples(...Object.values(EXAMPLES).flat());
   for (const verb of ['add', 'remove', 'replace', 'update'] as const) {

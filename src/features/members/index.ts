@@ -2,11 +2,11 @@
 
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
-import { addMemberCommands } from './command.ts';
+import { defineMemberCommands } from './command.ts';
 import { membersOperation } from './operations.ts';
 
 export const members: Feature = {
-  addCommands: addMemberCommands,
+  commands: { member: defineMemberCommands },
   menu: [
     {
       id: 'members',

@@ -11,7 +11,7 @@ import { writeProfile } from '../../profile/rewrite.ts';
 import type { Profile, ProfileFile, ProfileHost } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import type { ConvergeRequest } from '../../runner/converge.ts';
-import { createOwnFileError } from '../../runner/own-file-error.ts';
+import { createOwnFileError } from '../../runner/profile-edit.ts';
 import { type Change, editHosts, type Verb } from './edit.ts';
 import { createMemberChange, createMemberUpdate } from './operation.ts';
 import { BEFORE } from './plan.ts';

@@ -4,9 +4,8 @@ import type { CliCommand } from '../../runner/cli-command.ts';
 import type { AdoptCommandOptions } from '../adopt/run.ts';
 import type { ExportOptions } from './run.ts';
 
-export function addProfileCommands(program: CliCommand): void {
-  const profile = program
-    .command('profile')
+export function defineProfileCommands(profile: CliCommand): void {
+  profile
     .description('list, check, import and export saved profiles')
     .examples(
       'etcd-wizard profile list',

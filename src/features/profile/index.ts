@@ -2,10 +2,10 @@
 
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
-import { addProfileCommands } from './command.ts';
+import { defineProfileCommands } from './command.ts';
 
 export const profile: Feature = {
-  addCommands: addProfileCommands,
+  commands: { profile: defineProfileCommands },
   menu: [
     {
       id: 'profile',

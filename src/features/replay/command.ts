@@ -5,9 +5,8 @@ import type { AccessOptions } from '../../runner/connect-options.ts';
 import { replayOperation } from './operations.ts';
 import type { ReplayOptions } from './run.ts';
 
-export function addReplayCommands(program: CliCommand): void {
-  program
-    .command('plan')
+export function definePlanCommand(command: CliCommand): void {
+  command
     .profileArgument()
     .description('show what "replay" would do, and change nothing (exit code 0: nothing to do, 2: changes)')
     .accessOptions()
@@ -16,8 +15,10 @@ export function addReplayCommands(program: CliCommand): void {
     .runs((io, profile: string, options: AccessOptions & { diff?: boolean }) =>
       replayOperation.run(io, profile, { ...options, dryRun: true }),
     );
-  program
-    .command('replay')
+}
+
+export function defineReplayCommand(command: CliCommand): void {
+  command
     .profileArgument()
     .description('make the hosts match the profile; safe to run again, also after an interruption')
     .accessOptions()

@@ -2,12 +2,12 @@
 
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
-import { addReplayCommands } from './command.ts';
+import { definePlanCommand, defineReplayCommand } from './command.ts';
 import { replayOperation, settingsOperation } from './operations.ts';
 import { getFix } from './requested-fix.ts';
 
 export const replay: Feature = {
-  addCommands: addReplayCommands,
+  commands: { plan: definePlanCommand, replay: defineReplayCommand },
   menu: [
     {
       id: 'replay',

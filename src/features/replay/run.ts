@@ -11,6 +11,7 @@ import { findCaReplacement } from '../../plan/preflight/authority.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import { askNewPassphrase } from '../../runner/ask-new-passphrase.ts';
+import { canAsk } from '../../runner/confirm.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import type { OperationRequest } from '../../runner/run.ts';
 import { ClusterState } from '../../state/cluster.ts';
@@ -53,7 +54,7 @@ export async function buildRequest(
       };
       return replay({ ...run, emit }).catch(async (thrown) => {
         const error = asWizardError(thrown);
-        const hasUser = io.interactive && !io.flags.yes && !io.flags.json;
+        const hasUser = canAsk(io);
         const found =
           error.code === 'preflight' && findCaReplacement(findings, { hasUser, members: profile.hosts.length });
         if (!found) throw thrown;

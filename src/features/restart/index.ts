@@ -5,13 +5,14 @@ import { defineOperation } from '../../runner/operation.ts';
 const operation = defineOperation(() => import('./run.ts'));
 
 export const restart: Feature = {
-  addCommands: (program) =>
-    program
-      .command('restart')
-      .profileArgument()
-      .description('restart all members, one after another, the leader last; nothing else changes')
-      .examples('etcd-wizard restart homelab')
-      .accessOptions()
-      .dryRunOption()
-      .runs(operation.run),
+  commands: {
+    restart: (command) =>
+      command
+        .profileArgument()
+        .description('restart all members, one after another, the leader last; nothing else changes')
+        .examples('etcd-wizard restart homelab')
+        .accessOptions()
+        .dryRunOption()
+        .runs(operation.run),
+  },
 };

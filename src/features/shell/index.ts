@@ -2,10 +2,19 @@
 
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
-import { addShellCommand } from './command.ts';
 
 export const shell: Feature = {
-  addCommands: addShellCommand,
+  commands: {
+    shell: (command) =>
+      command
+        .profileArgument()
+        .description('open a shell in which etcdctl works with a cluster; fetches etcdctl if it is not here')
+        .option('--client <name>', 'client of the profile whose certificate it uses')
+        .examples('etcd-wizard shell homelab')
+        .runs(async (io, profile: string, options: { client?: string }) =>
+          (await import('./run.ts')).openShell(io, profile, options),
+        ),
+  },
   menu: [
     {
       id: 'shell',

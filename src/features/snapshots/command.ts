@@ -11,15 +11,19 @@ import type { ShowOptions } from './show.ts';
 
 const FROM = 'where the copies are now, as for --copy-to; default: where the hosts put them';
 
-export function addSnapshotCommands(program: CliCommand): void {
-  const snapshot = program
-    .command('snapshot')
+export function defineSnapshotCommands(snapshot: CliCommand): void {
+  snapshot
     .description('save the data of a cluster into a file that is known to restore, and bring it back')
     .examples(
       'etcd-wizard snapshot save homelab --to ~/backups',
       'etcd-wizard snapshot restore homelab ~/backups/FILE',
       'etcd-wizard snapshot schedule homelab --every 1d --keep 7',
     );
+  addSavingCommands(snapshot);
+  addReadingCommands(snapshot);
+}
+
+function addSavingCommands(snapshot: CliCommand): void {
   snapshot
     .command('save')
     .profileArgument()
@@ -61,6 +65,9 @@ export function addSnapshotCommands(program: CliCommand): void {
     .dryRunOption()
     .accessOptions()
     .runs((io, profile: string, options: ScheduleOptions) => scheduleOperation.run(io, profile, options));
+}
+
+function addReadingCommands(snapshot: CliCommand): void {
   snapshot
     .command('list')
     .profileArgument()

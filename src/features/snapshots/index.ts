@@ -2,11 +2,11 @@
 
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
-import { addSnapshotCommands } from './command.ts';
+import { defineSnapshotCommands } from './command.ts';
 import { operations } from './operations.ts';
 
 export const snapshots: Feature = {
-  addCommands: addSnapshotCommands,
+  commands: { snapshot: defineSnapshotCommands },
   menu: [
     {
       id: 'snapshot',

@@ -11,7 +11,7 @@ import type { RunEnd } from '../../frontends/run-types.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { RunContext } from '../../plan/interaction.ts';
 import { openProfile } from '../../profile/store.ts';
-import { confirmAction } from '../../runner/confirm.ts';
+import { canAsk, confirmAction } from '../../runner/confirm.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { ClusterState } from '../../state/cluster.ts';
@@ -45,10 +45,9 @@ export async function saveToFile(
     snapshot = file;
     return end;
   });
-  const mayAsk = io.interactive && !io.flags.json && !io.flags.yes;
   if (
     passphrase === undefined &&
-    mayAsk &&
+    canAsk(io) &&
     (await confirmAction(io, t`Pack these into one file beside it, under a passphrase?`))
   )
     passphrase = await ask();

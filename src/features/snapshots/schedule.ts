@@ -6,10 +6,9 @@ import { quote } from '../../base/quote.ts';
 import { REPLAY } from '../../engine/options.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { RunEnd } from '../../frontends/run-types.ts';
-import { parseProfile } from '../../profile/parse.ts';
-import type { Profile, ProfileFile } from '../../profile/schema.ts';
+import type { ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
-import { createOwnFileError } from '../../runner/own-file-error.ts';
+import { createOwnFileError, parseChangedProfile } from '../../runner/profile-edit.ts';
 import type { OperationRequest } from '../../runner/run.ts';
 import { type CopyAccessOptions, withCopyAccess } from './copies/access.ts';
 import { checkCopyAccount, resolveCopyPlace } from './copies/place.ts';
@@ -38,7 +37,7 @@ export async function buildRequest(
   const options = { ...others, copyTo: to };
   const apply = (file: ProfileFile) => withSchedule(file, options);
   const file = apply(loaded.file);
-  const profile = parseChanged(file);
+  const profile = parseChangedProfile(file, t`The hosts cannot save snapshots like this.`, toFlag);
   if (!loaded.stored)
     throw createOwnFileError(loaded, [
       ...(file.snapshots
@@ -81,17 +80,9 @@ const FLAGS: Readonly<Record<string, string>> = {
   'snapshots.copies.to': '--copy-to',
   'snapshots.copies.keep': '--keep-copies',
 };
-const PASSWORD_HINT = t`The copies open only with their password. Keep it outside of the house, too, with your other passwords:`;
+const toFlag = (field: string): string => FLAGS[field] ?? field.replace(/^snapshots\./, '--');
 
-/** @throws WizardError `usage` that names the flags */
-function parseChanged(file: ProfileFile): Profile {
-  const parsed = parseProfile(file);
-  if (parsed.ok) return parsed.profile;
-  const problems = parsed.problems.map(
-    ({ field, expected }) => t`${FLAGS[field] ?? field.replace(/^snapshots\./, '--')}: expected ${expected}.`,
-  );
-  throw new WizardError('usage', t`The hosts cannot save snapshots like this.`, { why: problems.join('\n') });
-}
+const PASSWORD_HINT = t`The copies open only with their password. Keep it outside of the house, too, with your other passwords:`;
 
 export function withSchedule(
   file: ProfileFile,

@@ -13,17 +13,20 @@ declare module '../../../components/operations.ts' {
 const operation = defineOperation(() => import('./run.ts'));
 
 export const uninstall: Feature = {
-  addCommands: (program) =>
-    program
-      .command('uninstall')
-      .profileArgument()
-      .description('take a cluster down: etcd is stopped on all hosts, its data and certificates are moved aside there')
-      .examples('etcd-wizard uninstall homelab', 'etcd-wizard uninstall homelab --confirm homelab --yes')
-      .accessOptions()
-      .dryRunOption()
-      .option('--confirm <cluster>', 'name of the cluster, where nobody can be asked to type it')
-      .option('--remove-packages', 'also remove the packages or the release of etcd that etcd-wizard installed')
-      .runs(operation.run),
+  commands: {
+    uninstall: (command) =>
+      command
+        .profileArgument()
+        .description(
+          'take a cluster down: etcd is stopped on all hosts, its data and certificates are moved aside there',
+        )
+        .examples('etcd-wizard uninstall homelab', 'etcd-wizard uninstall homelab --confirm homelab --yes')
+        .accessOptions()
+        .dryRunOption()
+        .option('--confirm <cluster>', 'name of the cluster, where nobody can be asked to type it')
+        .option('--remove-packages', 'also remove the packages or the release of etcd that etcd-wizard installed')
+        .runs(operation.run),
+  },
   menu: [
     {
       id: 'uninstall',

@@ -10,7 +10,8 @@ import { inspectCertificate } from '../../pki/certificate.ts';
 import { getSnapshotFolder } from '../../profile/snapshots-schema.ts';
 import { type LoadedProfile, ProfileStore } from '../../profile/store.ts';
 import { adviseLogins } from '../../runner/advise-logins.ts';
-import { canAsk, type OperationRequest } from '../../runner/run.ts';
+import { canAsk } from '../../runner/confirm.ts';
+import type { OperationRequest } from '../../runner/run.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { planUninstall } from './plan.ts';
 

@@ -4,9 +4,8 @@ import type { CliCommand } from '../../runner/cli-command.ts';
 import { upgradeOperation } from './operations.ts';
 import type { UpgradeOptions } from './run.ts';
 
-export function addUpgradeCommand(program: CliCommand): void {
-  program
-    .command('upgrade')
+export function defineUpgradeCommand(command: CliCommand): void {
+  command
     .profileArgument()
     .description('give the members another release of etcd, one after another, after a snapshot of the data')
     .examples(

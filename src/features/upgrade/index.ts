@@ -2,11 +2,11 @@
 
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
-import { addUpgradeCommand } from './command.ts';
+import { defineUpgradeCommand } from './command.ts';
 import { upgradeOperation } from './operations.ts';
 
 export const upgrade: Feature = {
-  addCommands: addUpgradeCommand,
+  commands: { upgrade: defineUpgradeCommand },
   menu: [
     {
       id: 'upgrade',

@@ -15,7 +15,7 @@ import { writeProfile } from '../../profile/rewrite.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import type { ConvergeRequest } from '../../runner/converge.ts';
-import { createOwnFileError } from '../../runner/own-file-error.ts';
+import { createOwnFileError } from '../../runner/profile-edit.ts';
 import type { Converge, OperationRequest } from '../../runner/run.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { expandHome } from '../../state/paths.ts';

@@ -4,11 +4,10 @@ import type { CliCommand } from '../../runner/cli-command.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import type { PrepareCommandOptions } from './report.ts';
 
-export function addVaultCommands(program: CliCommand): void {
+export function defineVaultCommands(vault: CliCommand): void {
   const check = 'etcd-wizard vault check homelab';
   const prepare = 'etcd-wizard vault prepare homelab';
-  const vault = program
-    .command('vault')
+  vault
     .description('check or set up HashiCorp Vault (or OpenBao) to sign certificates')
     .examples(check, `${prepare} --dry-run`, prepare);
   vault

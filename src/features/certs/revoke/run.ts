@@ -20,7 +20,7 @@ import { writeProfile } from '../../../profile/rewrite.ts';
 import type { ProfileFile } from '../../../profile/schema.ts';
 import type { LoadedProfile } from '../../../profile/store.ts';
 import type { ConvergeRequest } from '../../../runner/converge.ts';
-import { createOwnFileError } from '../../../runner/own-file-error.ts';
+import { createOwnFileError } from '../../../runner/profile-edit.ts';
 import type { OperationRequest } from '../../../runner/run.ts';
 import type { IssuedClient } from '../../../state/client-log.ts';
 import { ClusterState } from '../../../state/cluster.ts';

@@ -17,7 +17,7 @@ import { askNewPassphrase } from '../../../runner/ask-new-passphrase.ts';
 import { type CaAccess, withCaSource } from '../../../runner/ca-source.ts';
 import type { AccessOptions } from '../../../runner/connect-options.ts';
 import type { ConvergeRequest } from '../../../runner/converge.ts';
-import { createOwnFileError } from '../../../runner/own-file-error.ts';
+import { createOwnFileError } from '../../../runner/profile-edit.ts';
 import type { Converge, OperationRequest } from '../../../runner/run.ts';
 import { ClusterState } from '../../../state/cluster.ts';
 import type { FirstPhaseOptions } from './first-phase.ts';
