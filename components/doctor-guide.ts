@@ -1,6 +1,6 @@
 /** The doctor's guide to a failing client, one question at a time. The screens and the plain menus both show these steps. */
 import { t } from '../src/base/language.ts';
-import { head } from '../src/doctor/report-sections.ts';
+import { head } from '../src/doctor/report/sections.ts';
 import type { ClientSource, DoctorJob, DoctorReport, DoctorServices, FoundClients } from './doctor-services.ts';
 
 export interface GuideChoice {

@@ -1,10 +1,10 @@
 /** Services of the doctor's screens. Commands provide them, so that components access neither hosts nor files. */
 import { t } from '../src/base/language.ts';
-import type { EmitCheck } from '../src/doctor/checks.ts';
 import type { Evidence } from '../src/doctor/evidence.ts';
-import type { Matrix } from '../src/doctor/matrix.ts';
-import type { ReportSection } from '../src/doctor/report-sections.ts';
-import type { EndpointsTarget } from '../src/doctor/suggest-commands.ts';
+import type { EmitCheck } from '../src/doctor/progress.ts';
+import type { Matrix } from '../src/doctor/report/matrix.ts';
+import type { ReportSection } from '../src/doctor/report/sections.ts';
+import type { EndpointsTarget } from '../src/doctor/report/suggest-commands.ts';
 import type { Diagnosis, Finding } from '../src/doctor/types.ts';
 import type { ConnectHost } from '../src/hosts/connect.ts';
 import type { Interaction } from '../src/plan/interaction.ts';

@@ -2,7 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
-import type { EndpointsTarget } from '../../src/doctor/suggest-commands.ts';
+import type { EndpointsTarget } from '../../src/doctor/report/suggest-commands.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import { ENDPOINT_FIELDS } from '../doctor-services.ts';
 import { Frame } from '../frame.tsx';

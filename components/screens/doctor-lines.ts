@@ -3,9 +3,9 @@
 import { formatCertificate } from '../../src/base/certificate-name.ts';
 import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
-import type { Check, Checks } from '../../src/doctor/checks.ts';
-import type { Matrix, MatrixCell } from '../../src/doctor/matrix.ts';
-import type { ReportSection } from '../../src/doctor/report-sections.ts';
+import type { Check, Checks } from '../../src/doctor/progress.ts';
+import type { Matrix, MatrixCell } from '../../src/doctor/report/matrix.ts';
+import type { ReportSection } from '../../src/doctor/report/sections.ts';
 import type { DoctorReport } from '../doctor-services.ts';
 import {
   BLANK,

@@ -2,7 +2,7 @@
 
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { t } from '../../src/base/language.ts';
-import { type Checks, recordCheck } from '../../src/doctor/checks.ts';
+import { type Checks, recordCheck } from '../../src/doctor/progress.ts';
 import { useTicker, useWindowSize } from '../../src/terminal/ink.ts';
 import { formatClock } from '../../src/terminal/units.ts';
 import type { DoctorJob } from '../doctor-services.ts';

@@ -2,7 +2,7 @@
 
 import { Fragment, type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';
-import type { EndpointsTarget } from '../../src/doctor/suggest-commands.ts';
+import type { EndpointsTarget } from '../../src/doctor/report/suggest-commands.ts';
 import { followPaste, type GuideStep, startGuide } from '../doctor-guide.ts';
 import type { DiagnoseTarget, DoctorReport, DoctorServices, DoctorStart } from '../doctor-services.ts';
 import { Frame } from '../frame.tsx';

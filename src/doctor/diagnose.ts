@@ -5,26 +5,26 @@
 import { cleanLine } from '../base/clean.ts';
 import { groupBy } from '../base/group.ts';
 import { unique } from '../base/unique.ts';
-import { dropContradicted, findContradiction, isOverWith } from './contradict.ts';
+import { findTrouble } from './context/all-clear.ts';
+import { findSupport, listSupport, quoteTold } from './context/support.ts';
+import { dropContradicted, findContradiction, isOverWith } from './engine/contradict.ts';
+import { addEvidence, createFinding, type FixableCause, findCause, nameMembers } from './engine/finding.ts';
+import { dropOutdatedLines, isAllWell } from './engine/outdated-lines.ts';
+import { observeLines } from './engine/patterns.ts';
+import { decideCertainties, isLast, listFatalCauses, preferMeasuredCauses, rankFindings } from './engine/ranking.ts';
+import { listSearchLinks } from './engine/search-link.ts';
+import { collectUnknownLines } from './engine/unknown-lines.ts';
+import { weighCandidate, weighSettings } from './engine/weigh-candidates.ts';
 import type { Evidence } from './evidence.ts';
-import { addEvidence, createFinding, type FixableCause, findCause, nameMembers } from './finding.ts';
-import { selectFix } from './fix/by-setting.ts';
 import { judgeSituation } from './fix/needs.ts';
+import { selectFix } from './fix/select.ts';
 import { describeService, USUAL_SERVICE } from './fix/service.ts';
-import { observeLines } from './observe.ts';
-import { dropOutdatedLines, isAllWell } from './outdated-lines.ts';
-import { decideCertainties, isLast, listFatalCauses, preferMeasuredCauses, rankFindings } from './ranking.ts';
-import { observeRefusedNames } from './refused-names.ts';
 import { listUnreachedEndpoints } from './rules/dials.ts';
 import { observeHostOutputs } from './rules/host-outputs.ts';
 import { doubtRelease } from './rules/known-faults.ts';
 import { judgeQuorum } from './rules/quorum.ts';
-import { listSearchLinks } from './search-link.ts';
-import { findTrouble } from './told/all-clear.ts';
-import { findSupport, listSupport, quoteTold } from './told/support.ts';
+import { observeRefusedNames } from './rules/refused-names.ts';
 import type { Catalogue, Cause, Diagnosis, Finding, Observation, Symptom } from './types.ts';
-import { collectUnknownLines } from './unknown-lines.ts';
-import { weighCandidate, weighSettings } from './weigh-candidates.ts';
 
 /** For symptoms that no finding explains. */
 const MAX_CANDIDATES = 16;

@@ -7,9 +7,9 @@ import type { Directive, RunningProxy, ServiceManager } from '../hosts/discovery
 import type { Crl } from '../pki/crl.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Change } from './changes/compare.ts';
+import type { Told } from './context/types.ts';
 import type { PastedClient } from './log/client-settings.ts';
 import type { Printed } from './printed/types.ts';
-import type { Told } from './told/types.ts';
 
 /** profile: full settings and SSH. endpoints: a cluster without a profile. lines: only a pasted log. */
 export type EvidenceSource = 'profile' | 'endpoints' | 'lines';

@@ -6,10 +6,12 @@ import { createGunzip } from 'node:zlib';
 import { detectEncoding } from '../base/decode-text.ts';
 import { t } from '../base/language.ts';
 import { CATALOGUE } from './catalogue.ts';
+import { findExpected, findProse } from './context/prose.ts';
+import { readTold } from './context/read.ts';
 import { diagnose } from './diagnose.ts';
 import type { ClientEvidence, Evidence, FileEvidence, LogLine, Manager, ManagerKind } from './evidence.ts';
 import { fillCommands } from './fix/commands.ts';
-import { listSurroundings } from './fix/surroundings.ts';
+import { listSurroundings } from './fix/platform.ts';
 import { recognizeClient } from './log/client-program.ts';
 import { LogCollector, type LogOrigin } from './log/lines.ts';
 import { detectManager } from './log/manager.ts';
@@ -17,12 +19,10 @@ import { readPastedMembers } from './log/pasted-settings.ts';
 import { dropRecovered } from './log/recovered.ts';
 import { findSettings } from './log/settings-block.ts';
 import { readClientFiles } from './log/typed-command.ts';
-import { fitToConfig, readPastedConfig, toEvidence } from './pasted-config.ts';
+import { fitToConfig, readPastedConfig, toEvidence } from './printed/client-config.ts';
 import { addAddresses, addListedMembers, listFailedEndpoints } from './printed/members.ts';
 import { readPrinted } from './printed/read.ts';
 import { findPlace, splitOutputs } from './printed/split.ts';
-import { findExpected, findProse } from './told/prose.ts';
-import { readTold } from './told/read.ts';
 import type { Diagnosis } from './types.ts';
 
 /**

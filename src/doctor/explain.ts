@@ -1,9 +1,9 @@
 /** Explains from the last log lines why a member does not start. */
 import { CATALOGUE } from './catalogue.ts';
 import { diagnose } from './diagnose.ts';
-import { fixWithProfile } from './fix/by-setting.ts';
+import { quoteLine } from './engine/patterns.ts';
+import { fixWithProfile } from './fix/select.ts';
 import { parseLine } from './log/read.ts';
-import { quoteLine } from './observe.ts';
 
 export interface Explanation {
   id: string;

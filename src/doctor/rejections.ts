@@ -5,7 +5,7 @@ import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
 import { verifyLikeGo } from '../pki/verify.ts';
 import type { Evidence, LogLine, MemberEvidence } from './evidence.ts';
-import { findMemberAt, isLoopback } from './rules/evidence-queries.ts';
+import { findMemberAt, isLoopback } from './queries.ts';
 import type { Certainty, Finding } from './types.ts';
 
 interface Reason {

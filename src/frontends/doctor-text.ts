@@ -1,8 +1,8 @@
 import { BLANK, toText } from '../../components/lines.ts';
 import { renderMatrices, renderSections } from '../../components/screens/doctor-lines.ts';
 import { t } from '../base/language.ts';
-import type { Matrix } from '../doctor/matrix.ts';
-import { type ReportSection, text } from '../doctor/report-sections.ts';
+import type { Matrix } from '../doctor/report/matrix.ts';
+import { type ReportSection, text } from '../doctor/report/sections.ts';
 
 const nameFlag = (section: ReportSection): ReportSection =>
   section.kind === 'more' ? text(t`${section.text}: --verbose`) : section;

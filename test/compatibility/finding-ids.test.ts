@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import { diagnose } from '../../src/doctor/diagnose.ts';
-import { withReleasedIds } from '../../src/doctor/released-ids.ts';
+import { withReleasedIds } from '../../src/doctor/report/released-ids.ts';
 import { broken } from '../doctor/rules/break.ts';
 import { FAULTS } from '../doctor/rules/faults.ts';
 import { Home } from '../support/home.ts';

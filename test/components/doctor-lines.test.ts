@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { toText, toTexts } from '../../components/lines.ts';
 import { renderCommands, splitCommand } from '../../components/screens/doctor-commands.ts';
 import { renderChange, renderChecks, renderMatrices } from '../../components/screens/doctor-lines.ts';
-import type { Matrix } from '../../src/doctor/matrix.ts';
+import type { Matrix } from '../../src/doctor/report/matrix.ts';
 import { displayWidth } from '../../src/terminal/width.ts';
 import { must } from '../setup/process.ts';
 import { fakeReport } from '../terminal/fixtures/doctor.ts';

@@ -9,8 +9,8 @@ import {
   renderMatrices,
   renderSections,
 } from '../../components/screens/doctor-lines.ts';
-import type { Matrix } from '../../src/doctor/matrix.ts';
-import type { ReportSection } from '../../src/doctor/report-sections.ts';
+import type { Matrix } from '../../src/doctor/report/matrix.ts';
+import type { ReportSection } from '../../src/doctor/report/sections.ts';
 import { fakeReport } from '../terminal/fixtures/doctor.ts';
 import { fill, joinCases } from './marked.ts';
 

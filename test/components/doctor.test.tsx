@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import type { DoctorReport, DoctorServices } from '../../components/doctor-services.ts';
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import { Doctor, type DoctorProps } from '../../components/screens/doctor.tsx';
-import type { EmitCheck } from '../../src/doctor/checks.ts';
+import type { EmitCheck } from '../../src/doctor/progress.ts';
 import { displayWidth } from '../../src/terminal/width.ts';
 import { fakeDoctor, fakeReport } from '../terminal/fixtures/doctor.ts';
 import { draw, KEY, SIZES } from './draw.tsx';

@@ -2,10 +2,10 @@
 import { expect } from 'vitest';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import { explainText } from '../../src/doctor/explain-text.ts';
-import { suggestNextSteps } from '../../src/doctor/next-step.ts';
-import { buildReportSections } from '../../src/doctor/render.ts';
-import type { ReportSection } from '../../src/doctor/report-sections.ts';
-import { suggestCommands } from '../../src/doctor/suggest-commands.ts';
+import { suggestNextSteps } from '../../src/doctor/report/next-step.ts';
+import { buildReportSections } from '../../src/doctor/report/render.ts';
+import type { ReportSection } from '../../src/doctor/report/sections.ts';
+import { suggestCommands } from '../../src/doctor/report/suggest-commands.ts';
 import { formatDiagnosis } from '../../src/frontends/doctor-text.ts';
 
 export interface Answer {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type CheckEvent, type Checks, recordCheck } from '../../src/doctor/checks.ts';
+import { type CheckEvent, type Checks, recordCheck } from '../../src/doctor/progress.ts';
 
 it('a check keeps its place among those of its host, and shows its last state alone', () => {
   const events: CheckEvent[] = [

@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildFileEvidence } from '../../src/doctor/file-evidence.ts';
+import { buildFileEvidence } from '../../src/doctor/files/parse.ts';
 import { encryptKey, readPublicKey } from '../../src/pki/private-key.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { makeAuthority } from '../health/cluster.ts';

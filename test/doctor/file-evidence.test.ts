@@ -1,7 +1,7 @@
 /** What is kept of files that hold no certificate. file-evidence.system.test.ts compares with Go and OpenSSL. */
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { buildFileEvidence } from '../../src/doctor/file-evidence.ts';
+import { buildFileEvidence } from '../../src/doctor/files/parse.ts';
 import { parseCrl } from '../../src/pki/crl.ts';
 import { writeCrl } from '../../src/pki/crl-writer.ts';
 import { toPem } from '../../src/pki/pem.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { addEvidence, createFinding, type FixableCause } from '../../src/doctor/finding.ts';
+import { addEvidence, createFinding, type FixableCause } from '../../src/doctor/engine/finding.ts';
 import type { Observation } from '../../src/doctor/types.ts';
 
 const CAUSE: FixableCause = {

@@ -5,7 +5,7 @@ import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import { diagnose } from '../../src/doctor/diagnose.ts';
 import type { Evidence, MemberEvidence } from '../../src/doctor/evidence.ts';
 import { parseLine } from '../../src/doctor/log/read.ts';
-import { buildReportSections } from '../../src/doctor/render.ts';
+import { buildReportSections } from '../../src/doctor/report/render.ts';
 import { formatDiagnosis } from '../../src/frontends/doctor-text.ts';
 import { addMembers, type Break, broken, down, failDials } from './rules/break.ts';
 import { MEMBERS, NOW } from './rules/cluster.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { speakMeanwhile } from '../../src/base/language.ts';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import type { DialEvidence, Evidence } from '../../src/doctor/evidence.ts';
-import { buildMatrices, countFailures, type Matrix } from '../../src/doctor/matrix.ts';
+import { buildMatrices, countFailures, type Matrix } from '../../src/doctor/report/matrix.ts';
 import type { Finding } from '../../src/doctor/types.ts';
 import { OID } from '../../src/pki/oids.ts';
 import type { CertificateInfo } from '../../src/pki/types.ts';

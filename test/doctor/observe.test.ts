@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { observeLines, quoteLine } from '../../src/doctor/engine/patterns.ts';
 import type { LogLine } from '../../src/doctor/evidence.ts';
-import { observeLines, quoteLine } from '../../src/doctor/observe.ts';
 import type { LineRule } from '../../src/doctor/types.ts';
 
 const line = (more: Partial<LogLine>): LogLine => ({

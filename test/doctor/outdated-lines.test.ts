@@ -1,7 +1,7 @@
 /** Each limit after which a line is over, from both sides. Times are milliseconds before the inspection. */
 import { describe, expect, it } from 'vitest';
+import { dropOutdatedLines } from '../../src/doctor/engine/outdated-lines.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../../src/doctor/evidence.ts';
-import { dropOutdatedLines } from '../../src/doctor/outdated-lines.ts';
 import { down } from './rules/break.ts';
 import { healthy, NOW } from './rules/cluster.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { EMPTY_EVIDENCE } from '../../src/doctor/diagnose-symptom.ts';
 import type { LogLine } from '../../src/doctor/evidence.ts';
 import { explainText } from '../../src/doctor/explain-text.ts';
-import { observeRefusedNames } from '../../src/doctor/refused-names.ts';
+import { observeRefusedNames } from '../../src/doctor/rules/refused-names.ts';
 
 interface Certificate {
   ips: readonly string[];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LogLine } from '../../src/doctor/evidence.ts';
 import { parsePaste } from '../../src/doctor/log/lines.ts';
-import { suggestCommands, suggestEndpoints } from '../../src/doctor/suggest-commands.ts';
+import { suggestCommands, suggestEndpoints } from '../../src/doctor/report/suggest-commands.ts';
 
 describe('suggestCommands', () => {
   const saved = [

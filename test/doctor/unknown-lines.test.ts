@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { EMPTY_EVIDENCE } from '../../src/doctor/diagnose-symptom.ts';
+import { collectUnknownLines } from '../../src/doctor/engine/unknown-lines.ts';
 import type { Evidence } from '../../src/doctor/evidence.ts';
 import { parseLine } from '../../src/doctor/log/read.ts';
-import { collectUnknownLines } from '../../src/doctor/unknown-lines.ts';
 
 /** @param known number of lines at the start that have a cause */
 function collect(rows: readonly string[], known = 0, more: Partial<Evidence> = {}) {

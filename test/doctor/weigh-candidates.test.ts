@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { EMPTY_EVIDENCE } from '../../src/doctor/diagnose-symptom.ts';
+import { weighCandidate } from '../../src/doctor/engine/weigh-candidates.ts';
 import { parseLine } from '../../src/doctor/log/read.ts';
-import { refusedUsageOf } from '../../src/doctor/refused-usage.ts';
-import { weighCandidate } from '../../src/doctor/weigh-candidates.ts';
+import { refusedUsageOf } from '../../src/doctor/rules/refused-usage.ts';
 
 const parse = (rows: readonly string[]) => rows.flatMap((row) => parseLine(row) ?? []);
 const weigh = (id: string, ...rows: string[]) =>

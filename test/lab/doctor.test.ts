@@ -1,7 +1,7 @@
 /** `doctor` on a real cluster: by its profile and as one made by hand; nothing is found while it is well, and nothing is written. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Matrix } from '../../src/doctor/matrix.ts';
+import type { Matrix } from '../../src/doctor/report/matrix.ts';
 import type { Diagnosis } from '../../src/doctor/types.ts';
 import { waitFor } from '../setup/process.ts';
 import { ageHost } from './expire.ts';

@@ -1,5 +1,5 @@
 /** What a user does about a finding: `doctor PROFILE --fix`, then the printed commands, then taking the named change back. */
-import { isComplete } from '../../src/doctor/placeholders.ts';
+import { isComplete } from '../../src/doctor/report/placeholders.ts';
 import type { Diagnosis } from '../../src/doctor/types.ts';
 import { sleep } from '../setup/process.ts';
 import { CLI } from './cli.ts';

@@ -2,7 +2,7 @@
 import type { ClientSource, DoctorJob, DoctorReport, DoctorServices } from '../../../components/doctor-services.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import type { ReportSection } from '../../doctor/report-sections.ts';
+import type { ReportSection } from '../../doctor/report/sections.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { listClientHosts } from '../../handoff/places.ts';
 import { openProfile } from '../../profile/store.ts';

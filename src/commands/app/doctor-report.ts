@@ -1,11 +1,11 @@
 /** Formats a diagnosis for the app. */
 import type { DoctorReport } from '../../../components/doctor-services.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
-import { groupCommands } from '../../doctor/command-groups.ts';
-import { buildMatrices } from '../../doctor/matrix.ts';
-import { CHECK_CLIENT } from '../../doctor/next-step.ts';
-import { buildReportSections } from '../../doctor/render.ts';
-import type { ReportSection } from '../../doctor/report-sections.ts';
+import { groupCommands } from '../../doctor/report/command-groups.ts';
+import { buildMatrices } from '../../doctor/report/matrix.ts';
+import { CHECK_CLIENT } from '../../doctor/report/next-step.ts';
+import { buildReportSections } from '../../doctor/report/render.ts';
+import type { ReportSection } from '../../doctor/report/sections.ts';
 import type { Finding } from '../../doctor/types.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Inspection } from '../doctor/diagnosis.ts';

@@ -3,7 +3,7 @@
 import type { DoctorJob, DoctorReport, DoctorServices } from '../../../components/doctor-services.ts';
 import { t } from '../../base/language.ts';
 import type { RememberedSecrets } from '../../ca/remembered-secrets.ts';
-import type { EndpointsTarget } from '../../doctor/suggest-commands.ts';
+import type { EndpointsTarget } from '../../doctor/report/suggest-commands.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { Inspection } from '../doctor/diagnosis.ts';
 import { splitSshHosts } from '../doctor/options.ts';
@@ -51,7 +51,7 @@ export function createDoctorServices(
       const [{ CATALOGUE }, { EMPTY_EVIDENCE, diagnoseSymptom }, { suggestNextSteps }] = await Promise.all([
         import('../../doctor/catalogue.ts'),
         import('../../doctor/diagnose-symptom.ts'),
-        import('../../doctor/next-step.ts'),
+        import('../../doctor/report/next-step.ts'),
       ]);
       const evidence = EMPTY_EVIDENCE;
       const diagnosis = diagnoseSymptom(id, CATALOGUE);
@@ -105,8 +105,8 @@ async function explainPaste(io: CommandIo, text: string, known: EndpointsTarget)
     await Promise.all([
       import('../../doctor/explain-text.ts'),
       import('../doctor/explain.ts'),
-      import('../../doctor/suggest-commands.ts'),
-      import('../../doctor/next-step.ts'),
+      import('../../doctor/report/suggest-commands.ts'),
+      import('../../doctor/report/next-step.ts'),
       import('../../doctor/client/read/index.ts'),
     ]);
   const { evidence, diagnosis } = explainText(text, { now: Date.now() });
@@ -129,7 +129,7 @@ async function explainPaste(io: CommandIo, text: string, known: EndpointsTarget)
   const { program } = evidence;
   const paths = reader.CLIENTS.find((each) => each.program.id === program?.id)?.paths;
   const hasSettings = reader.readClientConfigs(text, { knownOnly: true }).length > 0;
-  const { NOT_SHOWN } = await import('../../doctor/told/all-clear.ts');
+  const { NOT_SHOWN } = await import('../../doctor/context/all-clear.ts');
   const isKnown = hasSettings || program !== undefined || findings.some(({ id }) => id !== NOT_SHOWN);
   return {
     ...report,
@@ -149,7 +149,7 @@ async function buildFixableReport(
 ): Promise<DoctorReport> {
   const shown = { ...looked, diagnosis: named(looked.diagnosis) };
   const report = await buildReport(io, cluster.name, shown, []);
-  const { listPages } = await import('../../doctor/fix/by-setting.ts');
+  const { listPages } = await import('../../doctor/fix/select.ts');
   const { pickSure } = await import('./doctor-report.ts');
   const opens = cluster.isSaved ? listPages(pickSure(looked.diagnosis.findings)) : [];
   const isAboutClient = cluster.isSaved && (await hasOnlyRejections(looked));

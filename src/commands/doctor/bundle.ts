@@ -25,7 +25,7 @@ export async function writeBundle(
   found: { evidence: Evidence; diagnosis: Diagnosis; report: readonly string[]; profile?: unknown },
 ): Promise<void> {
   const [{ buildBundle }, { buildTarGz }, { writeAtomic }] = await Promise.all([
-    import('../../doctor/bundle.ts'),
+    import('../../doctor/report/bundle.ts'),
     import('../../engine/archive/write.ts'),
     import('../../state/files.ts'),
   ]);

@@ -9,7 +9,7 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { explainStream, explainText } from '../../doctor/explain-text.ts';
-import type { SavedCluster } from '../../doctor/suggest-commands.ts';
+import type { SavedCluster } from '../../doctor/report/suggest-commands.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 

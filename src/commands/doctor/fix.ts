@@ -6,7 +6,7 @@ import { t } from '../../base/language.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { chooseFix, type FixChoice, type FixRun, hasMemberList, requireHosts } from '../../doctor/fix/choose.ts';
 import { buildRemediation } from '../../doctor/fix/remediation.ts';
-import { withReleasedIds } from '../../doctor/released-ids.ts';
+import { withReleasedIds } from '../../doctor/report/released-ids.ts';
 import type { Diagnosis } from '../../doctor/types.ts';
 import { replayOperation } from '../../features/replay/operations.ts';
 import type { Fix } from '../../features/replay/repair.ts';

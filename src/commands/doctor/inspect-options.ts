@@ -1,6 +1,6 @@
 /** How the doctor inspects hosts: access, prompts, and progress on standard error. */
 import { cleanLine } from '../../base/clean.ts';
-import type { EmitCheck } from '../../doctor/checks.ts';
+import type { EmitCheck } from '../../doctor/progress.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import type { InspectOptions } from './inspect.ts';

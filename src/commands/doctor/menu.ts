@@ -5,7 +5,7 @@ import { type DiagnoseTarget, type DoctorReport, ENDPOINT_FIELDS } from '../../.
 import { toTexts } from '../../../components/lines.ts';
 import { renderChange } from '../../../components/screens/doctor-lines.ts';
 import { t } from '../../base/language.ts';
-import type { EndpointsTarget } from '../../doctor/suggest-commands.ts';
+import type { EndpointsTarget } from '../../doctor/report/suggest-commands.ts';
 import { createEventPrinter } from '../../frontends/event-printer.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { isInputEnded } from '../../frontends/plain/lines.ts';

@@ -119,7 +119,7 @@ async function diagnoseClient(io: CommandIo, profile: string | undefined, file: 
 async function explainLog(io: CommandIo, { explain = '', explainFile, bundle }: DoctorOptions): Promise<number> {
   const { explainInput, listSavedClusters } = await import('./explain.ts');
   const { nameCluster, printReport } = await import('./report.ts');
-  const { suggestNextSteps } = await import('../../doctor/next-step.ts');
+  const { suggestNextSteps } = await import('../../doctor/report/next-step.ts');
   const { evidence, diagnosis } = await explainInput(io, explain, explainFile);
   const next = suggestNextSteps({ evidence, diagnosis }, await listSavedClusters(io));
   return printReport(io, { evidence, diagnosis: nameCluster(diagnosis, next), next, bundle });

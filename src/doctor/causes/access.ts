@@ -5,7 +5,7 @@ import { isValidForHost } from '../../pki/hostname.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
 import { ifText } from '../log/whole-text.ts';
-import { CLIENT, findSetting, formatFile, formatSetting, memoize, splitList } from '../rules/evidence-queries.ts';
+import { CLIENT, findSetting, formatFile, formatSetting, memoize, splitList } from '../queries.ts';
 import { ofMembers, type Rule } from '../rules/frame.ts';
 import {
   type CertificateSource,

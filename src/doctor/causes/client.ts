@@ -4,17 +4,6 @@ import { t } from '../../base/language.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
 import { lacksCertificate, namesOthersOnly } from '../log/typed-command.ts';
 import { ifText } from '../log/whole-text.ts';
-import { detectDialledElsewhere, detectHandedOutAddress, detectListedWildcard } from '../rules/addresses.ts';
-import {
-  detectGatewayRequest,
-  detectMisplacedRecord,
-  detectOldClient,
-  detectOldServer,
-  detectRecordOfV2,
-  detectSeparateStores,
-} from '../rules/client-apis.ts';
-import { ENDED_WATCH, OLD_PORT } from '../rules/client-messages.ts';
-import { CERTIFICATE_REQUIRED, mayWithholdCertificate, NONE_PROVIDED } from '../rules/client-tls-settings.ts';
 import {
   CLIENT,
   findMember,
@@ -28,7 +17,18 @@ import {
   isWildcardAddress,
   parseUrl,
   type UrlParts,
-} from '../rules/evidence-queries.ts';
+} from '../queries.ts';
+import { detectDialledElsewhere, detectHandedOutAddress, detectListedWildcard } from '../rules/addresses.ts';
+import {
+  detectGatewayRequest,
+  detectMisplacedRecord,
+  detectOldClient,
+  detectOldServer,
+  detectRecordOfV2,
+  detectSeparateStores,
+} from '../rules/client-apis.ts';
+import { ENDED_WATCH, OLD_PORT } from '../rules/client-messages.ts';
+import { CERTIFICATE_REQUIRED, mayWithholdCertificate, NONE_PROVIDED } from '../rules/client-tls-settings.ts';
 import { ofMembers, type Rule } from '../rules/frame.ts';
 import { hasClientAuth, isFromController } from '../rules/handshakes.ts';
 import { hasReleaseBefore } from '../rules/releases.ts';

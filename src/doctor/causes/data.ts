@@ -6,6 +6,7 @@ import { t } from '../../base/language.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
 import { namesSystemError } from '../log/system-errors.ts';
 import { ifText } from '../log/whole-text.ts';
+import { getSettingValue } from '../queries.ts';
 import {
   detectDamagedSingle,
   detectDatabaseBehind,
@@ -15,7 +16,6 @@ import {
   detectToldDifference,
   findUpgradeFrom2,
 } from '../rules/database.ts';
-import { getSettingValue } from '../rules/evidence-queries.ts';
 import type { Rule } from '../rules/frame.ts';
 import { ofMembers } from '../rules/frame.ts';
 import { detectWrongUnitUser } from '../rules/unit-lines.ts';

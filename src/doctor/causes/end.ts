@@ -1,13 +1,13 @@
 /** What is known only of the end of a member or of its setup: that it stopped, too late, or with other words than etcd's. */
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
+import { NOT_SHOWN } from '../context/all-clear.ts';
+import { detectFormerAddress } from '../context/former-address.ts';
 import { isOfOtherService } from '../log/manager.ts';
 import { hasTlsError, ifText } from '../log/whole-text.ts';
 import { detectEarlierFailure, detectFailedTask, detectLastWords, detectLateStart } from '../rules/last-words.ts';
 import { detectServiceRestarts } from '../rules/start.ts';
 import { detectPlainReason, detectRancherLeftovers, detectToolMessage } from '../rules/tools.ts';
-import { NOT_SHOWN } from '../told/all-clear.ts';
-import { detectFormerAddress } from '../told/former-address.ts';
 import type { LineRule } from '../types.ts';
 import { createStopCauses, inFamily, likelyInLine, possibleInLine } from './family.ts';
 

@@ -3,9 +3,9 @@
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
 import { ifText } from '../log/whole-text.ts';
-import { isRefusedGateway } from '../refused-usage.ts';
 import { detectClosedPath, detectClosedSettings, detectUnlistedFile } from '../rules/file-access.ts';
 import { detectHttpsWithoutFiles, detectIncompleteClientPair, detectIncompleteKeyPair } from '../rules/protocol.ts';
+import { isRefusedGateway } from '../rules/refused-usage.ts';
 import { ifContainer, type LineRule } from '../types.ts';
 import { DOWN, inFamily, likely, likelyInLine, possibleInLine, states, statesInLine } from './family.ts';
 

@@ -5,9 +5,8 @@ import { normalizeIp } from '../../pki/ip.ts';
 import { isPeerAccepted } from '../../plan/peer-sources.ts';
 import { anyCaseOf } from '../any-of.ts';
 import type { DialAnswers, Evidence, MemberEvidence } from '../evidence.ts';
-import { refusedUsageOf } from '../refused-usage.ts';
+import { getPeerUrls, getSettingValue, isFlagOn, isIpAddress, isLoopback } from '../queries.ts';
 import { getHostTime } from '../rules/clocks.ts';
-import { getPeerUrls, getSettingValue, isFlagOn, isIpAddress, isLoopback } from '../rules/evidence-queries.ts';
 import { ofMembers } from '../rules/frame.ts';
 import {
   findServerCertificate,
@@ -21,6 +20,7 @@ import {
   detectPrintedNameMissing,
   detectServerUsageAlone,
 } from '../rules/printed-certificates.ts';
+import { refusedUsageOf } from '../rules/refused-usage.ts';
 import { inFamily, likelyInLine, statesInLine } from './family.ts';
 
 interface Lookup {

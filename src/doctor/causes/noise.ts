@@ -2,14 +2,14 @@
 
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
+import { isAllWell } from '../engine/outdated-lines.ts';
 import { isFailedCall } from '../log/failed-call.ts';
 import { isOrderlyStop } from '../log/manager.ts';
 import { isBriefDelay } from '../log/recovered.ts';
 import { ifText } from '../log/whole-text.ts';
-import { isAllWell } from '../outdated-lines.ts';
-import { isOfOtherEndpoint } from '../refused-names.ts';
 import { byLines, type Rule } from '../rules/frame.ts';
 import { describeCertificates } from '../rules/printed-certificates.ts';
+import { isOfOtherEndpoint } from '../rules/refused-names.ts';
 import { OWN_LOGIN } from '../rules/refused-requests.ts';
 import { describeSettings, isMeantForEtcd } from '../rules/setting.ts';
 import type { LineRule } from '../types.ts';

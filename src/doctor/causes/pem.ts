@@ -1,7 +1,7 @@
 /** Files that openssl makes: their form, and what their configuration lacks. */
 import { t } from '../../base/language.ts';
 import { ifText } from '../log/whole-text.ts';
-import { isIpAddress } from '../rules/evidence-queries.ts';
+import { isIpAddress } from '../queries.ts';
 import { detectFileInTwoRoles } from '../rules/file-roles.ts';
 import { detectOtherKey } from '../rules/printed-certificates.ts';
 import { asks, createStopCauses, inFamily, likely, likelyInLine, states, statesInLine } from './family.ts';

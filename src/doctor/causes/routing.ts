@@ -16,7 +16,7 @@ import {
   parseUrl,
   toHost,
   type UrlParts,
-} from '../rules/evidence-queries.ts';
+} from '../queries.ts';
 import { ofMembers, type Rule } from '../rules/frame.ts';
 import { inFamily } from './family.ts';
 

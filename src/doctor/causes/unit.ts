@@ -3,16 +3,9 @@ import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
 import type { DialEvidence, MemberEvidence } from '../evidence.ts';
 import { ifText } from '../log/whole-text.ts';
+import { findMember, findSetting, formatSetting, getSettingUrls, isLoopback, parseUrl } from '../queries.ts';
 import { detectDataInContainer, detectRenamedFolder, detectVolatileData } from '../rules/containers.ts';
 import { NO_ANSWER_CODE, REFUSED_CODE } from '../rules/dials.ts';
-import {
-  findMember,
-  findSetting,
-  formatSetting,
-  getSettingUrls,
-  isLoopback,
-  parseUrl,
-} from '../rules/evidence-queries.ts';
 import { ofDials, ofMembers } from '../rules/frame.ts';
 import { detectFailedDependency, detectMissingEnvironment } from '../rules/host-events.ts';
 import { detectOutdatedUnit } from '../rules/in-force.ts';

@@ -4,7 +4,7 @@ import { clean, cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
-import { formatTime } from '../rules/evidence-queries.ts';
+import { formatTime } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 import type { Change } from './compare.ts';
 

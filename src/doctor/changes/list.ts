@@ -5,7 +5,7 @@ import type { FactQuestions, HostFacts } from '../../base/facts.ts';
 import { describeHost, describeSettings } from '../../state/describe-host.ts';
 import type { HealthyCluster, HostRecord } from '../../state/last-healthy.ts';
 import type { Evidence, MemberEvidence, SinceHealthy } from '../evidence.ts';
-import { getMemberList, hasKnownSettings } from '../rules/evidence-queries.ts';
+import { getMemberList, hasKnownSettings } from '../queries.ts';
 import { compareHost, compareMembers } from './compare.ts';
 
 /** @param questions that the hosts were asked, by member name */

@@ -1,7 +1,7 @@
 /** Where the programs that set up etcd keep the files that a client of it needs. Pure. */
 import type { Evidence } from '../evidence.ts';
 import { judgeOnce } from '../log/whole-text.ts';
-import { listSurroundings } from './surroundings.ts';
+import { listSurroundings } from './platform.ts';
 
 export interface ClientFiles {
   /** Of the program that made them. */

@@ -17,7 +17,7 @@ import {
 } from '../evidence.ts';
 import { readClientFiles } from '../log/typed-command.ts';
 import { judgeOnce } from '../log/whole-text.ts';
-import { getMemberList } from '../rules/evidence-queries.ts';
+import { getMemberList } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 import { findClientFiles } from './client-files.ts';
 

@@ -5,11 +5,11 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, getQuorum } from '../../etcd/members.ts';
 import type { Evidence, Manager } from '../evidence.ts';
-import { findMemberAt } from '../rules/evidence-queries.ts';
+import { findMemberAt } from '../queries.ts';
 import { listSuspects } from '../rules/known-faults.ts';
 import { judgeQuorum } from '../rules/quorum.ts';
 import type { Need, Observation, Step } from '../types.ts';
-import { listSurroundings, type Surroundings } from './surroundings.ts';
+import { listSurroundings, type Surroundings } from './platform.ts';
 
 /** What a fix is chosen by. */
 export interface Situation {

@@ -9,7 +9,7 @@ import { formatMemberId } from '../../etcd/members.ts';
 import { orderPeerTlsSteps, toHttps } from '../../etcd/peer-tls.ts';
 import { toVariableName } from '../../etcd/setting.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
-import { getMemberList } from '../rules/evidence-queries.ts';
+import { getMemberList } from '../queries.ts';
 import type { Diagnosis } from '../types.ts';
 import { describeService } from './service.ts';
 

@@ -2,7 +2,7 @@
 import { cleanLine } from '../../base/clean.ts';
 import { quote } from '../../base/quote.ts';
 import type { MemberEvidence } from '../evidence.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { Surroundings } from './platform.ts';
 
 /** Its commands. Each is '' where there is no such command, or where what starts etcd is not known. */
 export interface Service {

@@ -5,8 +5,8 @@
 import { t } from '../../base/language.ts';
 import type { ManagerKind } from '../evidence.ts';
 import { ifOthersHealthy, ifQuorumLost, onlyIf, type Step } from '../types.ts';
+import type { Surroundings } from './platform.ts';
 import type { Command } from './service.ts';
-import type { Surroundings } from './surroundings.ts';
 
 /** Steps for a node of Rancher or RKE that was in another cluster before, which also a single one may have been. */
 export const FORMER_RANCHER = {

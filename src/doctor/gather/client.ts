@@ -5,7 +5,7 @@ import { userInfo } from 'node:os';
 import { t } from '../../base/language.ts';
 import { readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
 import type { ClientEvidence, FileEvidence } from '../evidence.ts';
-import { buildAbsentFileEvidence, buildFileEvidence, MAX_FILE_BYTES } from '../file-evidence.ts';
+import { buildAbsentFileEvidence, buildFileEvidence, MAX_FILE_BYTES } from '../files/parse.ts';
 
 /** File contents, possibly missing or invalid. */
 export interface DialCredentials {

@@ -9,7 +9,7 @@ import { dialFrom } from '../../health/link.ts';
 import { dialMatrix } from '../../health/reach.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { DialEvidence } from '../evidence.ts';
-import { hasReachedTls } from '../rules/evidence-queries.ts';
+import { hasReachedTls } from '../queries.ts';
 import type { DialCredentials } from './client.ts';
 import { type DialOptions, type DialTarget, inspectPort } from './dial.ts';
 

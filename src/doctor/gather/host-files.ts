@@ -6,7 +6,7 @@ import { t } from '../../base/language.ts';
 import type { FactRecord } from '../../hosts/facts-lines.ts';
 import { getKeyAlgorithm } from '../../pki/certificate.ts';
 import type { FileEvidence, MemberEvidence } from '../evidence.ts';
-import { buildAbsentFileEvidence, buildFileEvidence } from '../file-evidence.ts';
+import { buildAbsentFileEvidence, buildFileEvidence } from '../files/parse.ts';
 
 /** Script output by path. */
 export class FileReport {

@@ -10,8 +10,8 @@ import { codeOf } from '../../etcd-client/failure.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
 import { parseIp } from '../../pki/ip.ts';
 import type { DialEvidence, LookupEvidence, MemberEvidence } from '../evidence.ts';
+import { parseUrl } from '../queries.ts';
 import { NO_ANSWER_CODE } from '../rules/dials.ts';
-import { parseUrl } from '../rules/evidence-queries.ts';
 
 interface MemberUrls {
   clientUrl?: string | undefined;

@@ -1,6 +1,6 @@
 /** Follows one client through a text: the address that it was given, the list that etcd answered with, and what fails then. */
 import type { LogLine } from '../evidence.ts';
-import { isLoopback, isWildcardAddress, parseUrl, type UrlParts } from '../rules/evidence-queries.ts';
+import { isLoopback, isWildcardAddress, parseUrl, type UrlParts } from '../queries.ts';
 import { judgeOnce } from './whole-text.ts';
 
 /** Whether the text shows that etcd serves clients at that address: a client from there may be its own JSON gateway. */

@@ -3,7 +3,7 @@
 import { formatMemberId } from '../../etcd/members.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { getPeer } from '../log/recovered.ts';
-import { findMemberAt, getMemberList, isIpAddress, isLoopback, memoize, parseUrl } from '../rules/evidence-queries.ts';
+import { findMemberAt, getMemberList, isIpAddress, isLoopback, memoize, parseUrl } from '../queries.ts';
 import type { Observation } from '../types.ts';
 import type { Printed, PrintedFacts } from './types.ts';
 

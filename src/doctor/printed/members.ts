@@ -1,7 +1,7 @@
 /** Members that a printed member list has, beside those whose settings a text shows. */
 import { findListed } from '../../etcd/members.ts';
 import type { DialEvidence, Evidence, Manager, MemberEvidence } from '../evidence.ts';
-import { parseUrl } from '../rules/evidence-queries.ts';
+import { parseUrl } from '../queries.ts';
 import { isSameUrl, listFacts } from './later.ts';
 import type { Printed } from './types.ts';
 

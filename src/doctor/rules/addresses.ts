@@ -2,12 +2,12 @@
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { formatMemberId, formatUrlHost } from '../../etcd/members.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { LogLine } from '../evidence.ts';
 import { findHandedOut } from '../log/handed-out.ts';
-import { quoteLine } from '../observe.ts';
 import { listFacts } from '../printed/later.ts';
 import type { Printed } from '../printed/types.ts';
-import { isIpAddress, isLoopback, isWildcardAddress, parseUrl } from './evidence-queries.ts';
+import { isIpAddress, isLoopback, isWildcardAddress, parseUrl } from '../queries.ts';
 import { inText, ofLine, type Rule } from './frame.ts';
 
 const DIGITS = /https?:\/\/(?<name>\d[\d.]*\.\d+):\d{2,5}\b/g;

@@ -15,7 +15,7 @@ import {
   parseUrl,
   toHost,
   type UrlParts,
-} from './evidence-queries.ts';
+} from '../queries.ts';
 import type { Measured } from './frame.ts';
 import { findRefusedDials } from './trust.ts';
 

@@ -1,8 +1,8 @@
 /** Clients whose API is not the one of this etcd, or of the keys that they look for. Pure. */
 import { t } from '../../base/language.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { LogLine } from '../evidence.ts';
 import { type ApiUse, findSeparateStores, listApiUses } from '../log/api-use.ts';
-import { quoteLine } from '../observe.ts';
 import type { Steps } from '../types.ts';
 import { inText, type Rule } from './frame.ts';
 

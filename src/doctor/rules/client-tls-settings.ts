@@ -1,11 +1,11 @@
 /** What a text shows of a client's certificate: that it is withheld, which fault is usual, and that etcd answered. Pure. */
 import { t } from '../../base/language.ts';
+import { findSupport } from '../context/support.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { listSurroundings } from '../fix/surroundings.ts';
+import { listSurroundings } from '../fix/platform.ts';
 import { recognizeClient } from '../log/client-program.ts';
 import { readTypedCommands } from '../log/typed-command.ts';
-import { quoteLine } from '../observe.ts';
-import { findSupport } from '../told/support.ts';
 import type { Observation } from '../types.ts';
 import type { Rule } from './frame.ts';
 

@@ -3,7 +3,7 @@
 import { type ClockReading, CONTROLLER_CLOCK, findTrueClock, getClockError } from '../../base/clocks.ts';
 import { t } from '../../base/language.ts';
 import type { Evidence } from '../evidence.ts';
-import { CLIENT, findMember, isController, memoize } from './evidence-queries.ts';
+import { CLIENT, findMember, isController, memoize } from '../queries.ts';
 
 /** An HTTP date has no fractions of seconds and was taken some time after the evidence was started. */
 const COARSE_MS = 120_000;

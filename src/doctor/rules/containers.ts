@@ -2,9 +2,9 @@
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
-import { findCommand } from './evidence-queries.ts';
+import { findCommand } from '../queries.ts';
 import { inText, type Measured, type Rule } from './frame.ts';
 
 /** In the words of a user. */

@@ -6,10 +6,10 @@ import { normalizeIp } from '../../pki/ip.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { isSameUrl, listFacts, nameEndpoint, nameHost, nameSubject } from '../printed/later.ts';
 import type { Printed, PrintedCertificate, PrintedFile } from '../printed/types.ts';
-import { isFromItself } from '../refused-usage.ts';
+import { formatTime, isReachableAt, parseUrl } from '../queries.ts';
 import { isFromGateway } from '../symptoms/client.ts';
 import type { Observation } from '../types.ts';
-import { formatTime, isReachableAt, parseUrl } from './evidence-queries.ts';
+import { isFromItself } from './refused-usage.ts';
 
 /** @param later what was printed after the lines of the suspect: on the host in question, or about the cluster */
 export type Exclusion = (later: readonly Printed[], suspect: Observation, evidence: Evidence) => string | undefined;

@@ -1,11 +1,11 @@
 /** What fills or damages the database: its size, its alarm, its revisions, and copies that differ. Pure. */
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { judgeOnce } from '../log/whole-text.ts';
-import { quoteLine } from '../observe.ts';
+import { listSentences } from '../queries.ts';
 import { ifOthersHealthy, onlyIf } from '../types.ts';
-import { listSentences } from './evidence-queries.ts';
 import { inText, type Rule } from './frame.ts';
 import { detectFaultyRelease, listSuspects } from './known-faults.ts';
 import { listNamedReleases } from './releases.ts';

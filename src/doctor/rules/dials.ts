@@ -4,7 +4,6 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { getQuorum } from '../../etcd/members.ts';
 import type { DialEvidence, Evidence, MemberEvidence } from '../evidence.ts';
-import { checkAnswer, findOtherListenAddress, findWrongPort, isRunning } from './answers.ts';
 import {
   CLIENT,
   findMember,
@@ -17,7 +16,8 @@ import {
   memoize,
   parseUrl,
   toHost,
-} from './evidence-queries.ts';
+} from '../queries.ts';
+import { checkAnswer, findOtherListenAddress, findWrongPort, isRunning } from './answers.ts';
 import type { Measured } from './frame.ts';
 import { isFromController } from './handshakes.ts';
 import { detectNamesOfClients, measurePastedClients } from './pasted-clients.ts';

@@ -3,11 +3,11 @@
 import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { judgeOnce } from '../log/whole-text.ts';
-import { quoteLine } from '../observe.ts';
 import { listFacts } from '../printed/later.ts';
-import { getSettingUrls } from './evidence-queries.ts';
+import { getSettingUrls } from '../queries.ts';
 import type { Rule } from './frame.ts';
 
 const WAITS = /found (?<found>\d+) peer\(s\), waiting for (?<missing>\d+) more/;

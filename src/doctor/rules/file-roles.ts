@@ -1,7 +1,7 @@
 /** Pasted settings that name one file in two roles. Where files can be read, their content decides. Pure. */
 import { t } from '../../base/language.ts';
 import type { MemberEvidence } from '../evidence.ts';
-import { getSettingValue } from './evidence-queries.ts';
+import { getSettingValue } from '../queries.ts';
 import { inText, type Rule, type Sign } from './frame.ts';
 
 type Files = Partial<Record<'ca' | 'certificate' | 'key', string>>;

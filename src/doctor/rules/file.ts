@@ -4,7 +4,7 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import type { Evidence, FileEvidence, FileRole } from '../evidence.ts';
-import { CLIENT, findMember, formatFile, formatSide, formatTime, memoize } from './evidence-queries.ts';
+import { CLIENT, findMember, formatFile, formatSide, formatTime, memoize } from '../queries.ts';
 import type { Measured } from './frame.ts';
 import { detectBareEtcdctl } from './pasted-clients.ts';
 import { detectWrongUrl } from './refused-values.ts';

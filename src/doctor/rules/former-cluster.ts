@@ -3,11 +3,11 @@
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import { quoteTold } from '../context/support.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
-import { quoteTold } from '../told/support.ts';
+import { getSettingValue, listSentences, parseInitialCluster } from '../queries.ts';
 import { type Fix, ifOthersHealthy, ifQuorumLost, type Steps } from '../types.ts';
-import { getSettingValue, listSentences, parseInitialCluster } from './evidence-queries.ts';
 import { inText, type Rule } from './frame.ts';
 import { hasNeverLed } from './joining.ts';
 

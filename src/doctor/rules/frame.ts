@@ -1,6 +1,7 @@
 /** Frames of the rules. Pure. */
+
+import { observeLines, quoteLine } from '../engine/patterns.ts';
 import type { DialEvidence, Evidence, LogLine, MemberEvidence } from '../evidence.ts';
-import { observeLines, quoteLine } from '../observe.ts';
 import { type Certainty, type LineRule, type Observation, type Steps, takeSteps } from '../types.ts';
 
 /** What a rule found. Its steps take the place of the cause’s own. */

@@ -12,7 +12,6 @@ import type { Purpose, VerifyProblem } from '../../pki/problems.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
 import { verifyLikeGo } from '../../pki/verify.ts';
 import type { DialEvidence, Evidence, FileEvidence, MemberEvidence } from '../evidence.ts';
-import { getHostTime } from './clocks.ts';
 import {
   CLIENT,
   formatFile,
@@ -26,7 +25,8 @@ import {
   isFlagOn,
   isSameCluster,
   memoize,
-} from './evidence-queries.ts';
+} from '../queries.ts';
+import { getHostTime } from './clocks.ts';
 
 /** Certificates from a file of a host, or from a connection. */
 export interface CertificateSource {

@@ -2,11 +2,11 @@
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import { quoteTold } from '../context/support.ts';
+import type { Told } from '../context/types.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine, Manager } from '../evidence.ts';
 import type { Service } from '../fix/service.ts';
-import { quoteLine } from '../observe.ts';
-import { quoteTold } from '../told/support.ts';
-import type { Told } from '../told/types.ts';
 import type { Steps } from '../types.ts';
 import { inText, ofLine, type Rule, type Sign } from './frame.ts';
 

@@ -1,12 +1,12 @@
 /** What keeps the disk or the host of etcd busy, as jobs, metrics and the tools of the system show it in a pasted text. Pure. */
 import { t } from '../../base/language.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
 import { listFacts } from '../printed/later.ts';
+import { isLoopback, isReachableAt } from '../queries.ts';
 import type { Observation, Steps } from '../types.ts';
 import { formatDuration } from './clocks.ts';
 import { findDefaultBridge } from './containers.ts';
-import { isLoopback, isReachableAt } from './evidence-queries.ts';
 import { inText, type Measured, type Rule, type Sign, toObservation } from './frame.ts';
 
 const STALLS =

@@ -12,7 +12,7 @@ import {
   isReachableAt,
   parseUrl,
   splitList,
-} from './evidence-queries.ts';
+} from '../queries.ts';
 import { ofDials, ofMembers } from './frame.ts';
 import { hasAutoTls, isFromController } from './handshakes.ts';
 import { detectTlsInterception } from './trust.ts';

@@ -2,14 +2,14 @@
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { getQuorum } from '../../etcd/members.ts';
+import { quoteTold } from '../context/support.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { readInitialCluster } from '../log/pasted-settings.ts';
 import { judgeOnce } from '../log/whole-text.ts';
-import { quoteLine } from '../observe.ts';
 import { listFacts } from '../printed/later.ts';
-import { quoteTold } from '../told/support.ts';
+import { listSentences } from '../queries.ts';
 import { ifOthersHealthy, ifQuorumLost, type Steps } from '../types.ts';
-import { listSentences } from './evidence-queries.ts';
 import { inText, type Rule } from './frame.ts';
 
 const IS_SILENT = /deadline exceeded|timed? ?out|unhealthy|cluster is unavailable/i;

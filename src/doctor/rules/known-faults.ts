@@ -7,10 +7,10 @@ import { MESSAGE_FAULTS, type MessageFault } from '../../etcd/known-faults-messa
 import { KNOWN_FAULTS } from '../../etcd/known-faults-table.ts';
 import { findNewestPatch } from '../../etcd/release-table.ts';
 import { compareVersions, getMinorVersion } from '../../etcd/versions.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
+import { findMember, memoize } from '../queries.ts';
 import { ifOthersHealthy, type Observation, type Steps } from '../types.ts';
-import { findMember, memoize } from './evidence-queries.ts';
 import type { Rule, Sign } from './frame.ts';
 import { ofLine } from './frame.ts';
 import { listBlamedReleases, listNamedReleases } from './releases.ts';

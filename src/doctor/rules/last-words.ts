@@ -5,11 +5,11 @@ import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { anyCaseOf } from '../any-of.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
 import { listFacts } from '../printed/later.ts';
+import { memoize } from '../queries.ts';
 import { formatDuration } from './clocks.ts';
-import { memoize } from './evidence-queries.ts';
 import { inText, ofLine, type Rule, type Sign } from './frame.ts';
 
 /** By its manager, or because nothing listens at its port. */

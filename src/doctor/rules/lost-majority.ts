@@ -2,8 +2,8 @@
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { formatMemberId, getQuorum } from '../../etcd/members.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { LogLine } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
 import { listFacts } from '../printed/later.ts';
 import { onlyIf } from '../types.ts';
 import { inText, type Rule } from './frame.ts';

@@ -3,11 +3,11 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { getQuorum } from '../../etcd/members.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
 import { listFacts } from '../printed/later.ts';
+import { listSentences, parseUrl } from '../queries.ts';
 import { ifQuorumLost, type Step, type Steps } from '../types.ts';
-import { listSentences, parseUrl } from './evidence-queries.ts';
 import { inText, type Rule } from './frame.ts';
 import { detectJoinedAndGone } from './joining.ts';
 

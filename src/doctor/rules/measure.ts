@@ -1,6 +1,6 @@
 import type { Evidence } from '../evidence.ts';
+import { memoize } from '../queries.ts';
 import { measureDials } from './dials.ts';
-import { memoize } from './evidence-queries.ts';
 import { measureFiles } from './file.ts';
 import type { Measured } from './frame.ts';
 import { measureMembership } from './membership.ts';

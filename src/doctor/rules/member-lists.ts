@@ -2,7 +2,7 @@
 import { formatMemberId, normalizeUrl } from '../../etcd/members.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { listFacts } from '../printed/later.ts';
-import { memoize } from './evidence-queries.ts';
+import { memoize } from '../queries.ts';
 
 export interface ListedMember {
   /** Hexadecimal; not every program prints it. */

@@ -24,7 +24,7 @@ import {
   parseInitialCluster,
   parseUrl,
   splitList,
-} from './evidence-queries.ts';
+} from '../queries.ts';
 import type { Measured, Sign } from './frame.ts';
 import { getEtcdVersion } from './setting.ts';
 

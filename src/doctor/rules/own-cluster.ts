@@ -1,10 +1,10 @@
 /** A member that should have joined, and made a cluster of its own at its first start. Pure. */
 import { t } from '../../base/language.ts';
+import { quoteTold } from '../context/support.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
-import { quoteTold } from '../told/support.ts';
+import { getSettingValue, listSentences, parseInitialCluster } from '../queries.ts';
 import { ifOthersHealthy, ifQuorumLost, type Steps } from '../types.ts';
-import { getSettingValue, listSentences, parseInitialCluster } from './evidence-queries.ts';
 import type { Rule, Sign } from './frame.ts';
 import { listMemberLists, type MemberList } from './member-lists.ts';
 

@@ -1,10 +1,10 @@
 /** What a pasted text shows of a client: its files, its settings, and the answers that it got. Pure. */
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
+import { getLineValues, quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { findClientFiles, formatClientFlags } from '../fix/client-files.ts';
 import { listTyped, readTypedCommands } from '../log/typed-command.ts';
-import { getLineValues, quoteLine } from '../observe.ts';
 import type { Printed } from '../printed/types.ts';
 import type { Steps } from '../types.ts';
 import type { Measured } from './frame.ts';

@@ -5,11 +5,11 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { isValidForHost } from '../../pki/hostname.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
 import { listFacts } from '../printed/later.ts';
 import type { PlannedCertificate, PrintedCertificate } from '../printed/types.ts';
-import { formatTime, isIpAddress, isLoopback, isWildcardAddress, memoize } from './evidence-queries.ts';
+import { formatTime, isIpAddress, isLoopback, isWildcardAddress, memoize } from '../queries.ts';
 import type { Measured, Rule } from './frame.ts';
 
 const listCertificates = memoize(({ printed = [] }: Evidence): PrintedCertificate[] =>

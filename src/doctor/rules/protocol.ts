@@ -19,7 +19,7 @@ import {
   parseUrl,
   splitList,
   type UrlParts,
-} from './evidence-queries.ts';
+} from '../queries.ts';
 import { ofDials, ofMembers, type Rule } from './frame.ts';
 import { hasAutoTls } from './handshakes.ts';
 

@@ -4,9 +4,9 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { normalizeIp } from '../../pki/ip.ts';
 import { anyCaseOf } from '../any-of.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
-import { CLIENT, isIpAddress, isLoopback, parseUrl, splitList } from './evidence-queries.ts';
+import { CLIENT, isIpAddress, isLoopback, parseUrl, splitList } from '../queries.ts';
 import { inText, type Measured, type Rule, type Sign } from './frame.ts';
 import { isFromController } from './handshakes.ts';
 

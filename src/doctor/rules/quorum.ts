@@ -3,7 +3,7 @@
 import { evaluateHealth, isMajorityGone } from '../../health/evaluate.ts';
 import type { ClusterHealth } from '../../health/types.ts';
 import type { Evidence } from '../evidence.ts';
-import { getMemberList, memoize } from './evidence-queries.ts';
+import { getMemberList, memoize } from '../queries.ts';
 
 export interface QuorumVerdict {
   /** Absent if no member was asked. */

@@ -1,10 +1,10 @@
 /** Requests that etcd answers and refuses: by their login, by what was asked, and by the release. Pure. */
 import { t } from '../../base/language.ts';
 import { compareVersions, getMinorVersion } from '../../etcd/versions.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { LogLine } from '../evidence.ts';
 import { detectManager } from '../log/manager.ts';
 import { ifText, judgeOnce } from '../log/whole-text.ts';
-import { quoteLine } from '../observe.ts';
 import type { LineRule, Steps } from '../types.ts';
 import { inText, type Rule } from './frame.ts';
 

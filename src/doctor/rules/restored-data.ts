@@ -1,11 +1,11 @@
 /** What is wrong with restored data, by what etcd says of it and by the command that made it. Pure. */
 import { t } from '../../base/language.ts';
+import { quoteTold } from '../context/support.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
 import { listFacts } from '../printed/later.ts';
-import { quoteTold } from '../told/support.ts';
+import { getSettingValue, parseInitialCluster } from '../queries.ts';
 import type { Steps } from '../types.ts';
-import { getSettingValue, parseInitialCluster } from './evidence-queries.ts';
 import { inText, type Rule } from './frame.ts';
 
 /** etcd computes IDs from peer URLs and token: this one is of http://localhost:2380 and "etcd-cluster", the defaults of a restore. */

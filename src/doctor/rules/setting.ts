@@ -7,14 +7,7 @@ import { isKnownFlag } from '../../etcd/known-flags.ts';
 import { toFlagOfVariable, toVariableName } from '../../etcd/setting.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import type { MemberEvidence } from '../evidence.ts';
-import {
-  findSetting,
-  formatSetting,
-  getSettingValue,
-  hasKnownSettings,
-  isFlagOn,
-  isSettingGiven,
-} from './evidence-queries.ts';
+import { findSetting, formatSetting, getSettingValue, hasKnownSettings, isFlagOn, isSettingGiven } from '../queries.ts';
 import { ofMembers, type Rule } from './frame.ts';
 import { hasClientAuth } from './handshakes.ts';
 

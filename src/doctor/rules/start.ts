@@ -15,7 +15,7 @@ import {
   parseUrl,
   splitList,
   type UrlParts,
-} from './evidence-queries.ts';
+} from '../queries.ts';
 import { ofMembers, type Rule } from './frame.ts';
 import { hasReleaseBefore } from './releases.ts';
 

@@ -1,9 +1,9 @@
 /** What the programs around etcd say: installers, scripts and service managers. They check and wait for things of their own. Pure. */
 
 import { t } from '../../base/language.ts';
+import { getNamedGroups, quoteLine } from '../engine/patterns.ts';
 import type { LogLine } from '../evidence.ts';
 import { FORMER_RANCHER } from '../fix/steps-by-setting.ts';
-import { getNamedGroups, quoteLine } from '../observe.ts';
 import { ifOthersHealthy, type Step, type Steps } from '../types.ts';
 import { inText, type Rule, type Sign } from './frame.ts';
 import { DISTRIBUTION_MESSAGES } from './tool-messages/distributions.ts';

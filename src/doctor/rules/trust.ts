@@ -12,7 +12,7 @@ import {
   getSettingValue,
   isFlagOn,
   memoize,
-} from './evidence-queries.ts';
+} from '../queries.ts';
 import { ofDials, ofMembers, type Rule } from './frame.ts';
 import { collectCertificates, hasAutoTls, isFromController } from './handshakes.ts';
 import { isShownByHandshakes } from './verdicts.ts';

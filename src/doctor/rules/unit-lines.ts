@@ -3,12 +3,12 @@
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { Directive } from '../../hosts/discovery/types.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../evidence.ts';
 import { isOfOtherService } from '../log/manager.ts';
-import { quoteLine } from '../observe.ts';
 import { listFacts } from '../printed/later.ts';
+import { findCommand } from '../queries.ts';
 import type { Steps } from '../types.ts';
-import { findCommand } from './evidence-queries.ts';
 import { ofMembers, type Rule, type Sign } from './frame.ts';
 
 /** systemd's exit codes for what it could not do before it ran etcd (systemd.exec, "Process Exit Codes"). */

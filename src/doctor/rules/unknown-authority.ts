@@ -4,7 +4,7 @@ import { unique } from '../../base/unique.ts';
 import type { VerifyCode, VerifyProblem } from '../../pki/problems.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
 import type { Evidence } from '../evidence.ts';
-import { formatSide } from './evidence-queries.ts';
+import { formatSide } from '../queries.ts';
 import type { Measured } from './frame.ts';
 import {
   type CertificateSource,

@@ -5,10 +5,10 @@ import { unique } from '../../base/unique.ts';
 import type { EffectiveSetting } from '../../etcd/effective-settings.ts';
 import { isConfigKey } from '../../etcd/known-flags.ts';
 import { compareVersions } from '../../etcd/versions.ts';
+import { quoteLine } from '../engine/patterns.ts';
 import type { LogLine } from '../evidence.ts';
-import { quoteLine } from '../observe.ts';
+import { isLoopback, parseUrl } from '../queries.ts';
 import { ifContainer, type Steps } from '../types.ts';
-import { isLoopback, parseUrl } from './evidence-queries.ts';
 import { inText, type Rule, type Sign } from './frame.ts';
 import { findRunningRelease } from './releases.ts';
 

@@ -5,8 +5,8 @@ import { anyCaseOf } from '../any-of.ts';
 import { states, statesInLine } from '../causes/family.ts';
 import { isOfMember, UNKNOWN_AUTHORITY } from '../causes/trust.ts';
 import { ifText } from '../log/whole-text.ts';
-import { isRefusedGateway } from '../refused-usage.ts';
 import { CERTIFICATE_REQUIRED, mayWithholdCertificate } from '../rules/client-tls-settings.ts';
+import { isRefusedGateway } from '../rules/refused-usage.ts';
 import type { Symptom } from '../types.ts';
 import { ACCEPTOR_LOG, CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
 

@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Matrix } from '../../../src/doctor/matrix.ts';
+import type { Matrix } from '../../../src/doctor/report/matrix.ts';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
 import { waitForQuorum } from '../../../src/health/wait.ts';
 import { makeAuthority, TestCluster } from '../../health/cluster.ts';

@@ -4,7 +4,7 @@ import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
 import type { Evidence } from '../../../src/doctor/evidence.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
-import { listPages } from '../../../src/doctor/fix/by-setting.ts';
+import { listPages } from '../../../src/doctor/fix/select.ts';
 import { addMembers, broken, down } from '../rules/break.ts';
 
 const toLog = (error: string): string =>

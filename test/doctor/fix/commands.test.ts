@@ -4,7 +4,7 @@ import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
 import { TRY_MANAGER } from '../../../src/doctor/evidence.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
-import { describePlaceholders, isComplete } from '../../../src/doctor/placeholders.ts';
+import { describePlaceholders, isComplete } from '../../../src/doctor/report/placeholders.ts';
 import { getStepText } from '../../../src/doctor/types.ts';
 import { broken, down } from '../rules/break.ts';
 import { healthy } from '../rules/cluster.ts';

@@ -4,8 +4,8 @@ import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import type { Evidence, ManagerKind, MemberEvidence } from '../../../src/doctor/evidence.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
-import { selectFix } from '../../../src/doctor/fix/by-setting.ts';
 import { judgeSituation } from '../../../src/doctor/fix/needs.ts';
+import { selectFix } from '../../../src/doctor/fix/select.ts';
 import { takeSteps } from '../../../src/doctor/types.ts';
 import { broken, down } from '../rules/break.ts';
 

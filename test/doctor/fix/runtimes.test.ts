@@ -6,9 +6,9 @@ import { expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import type { Evidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
-import { selectFix } from '../../../src/doctor/fix/by-setting.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
 import { judgeSituation } from '../../../src/doctor/fix/needs.ts';
+import { selectFix } from '../../../src/doctor/fix/select.ts';
 
 type Place = Pick<MemberEvidence, 'manager' | 'container'>;
 

@@ -2,12 +2,12 @@
 
 import { connect } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { THIS_COMPUTER } from '../../../src/doctor/checks.ts';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import type { DialEvidence, Evidence, LogLine } from '../../../src/doctor/evidence.ts';
 import { gatherDials } from '../../../src/doctor/gather/dials.ts';
 import { type GatherRequest, gatherEvidence } from '../../../src/doctor/gather/index.ts';
 import { sampleMembers } from '../../../src/doctor/gather/samples.ts';
+import { THIS_COMPUTER } from '../../../src/doctor/progress.ts';
 import { encodeMessage } from '../../../src/etcd-client/protobuf.ts';
 import { formatDetour } from '../../../src/health/warnings.ts';
 import { DialError, type Transport } from '../../../src/hosts/transport.ts';

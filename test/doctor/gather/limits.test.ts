@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
-import type { CheckEvent } from '../../../src/doctor/checks.ts';
 import { type GatherRequest, gatherEvidence } from '../../../src/doctor/gather/index.ts';
+import type { CheckEvent } from '../../../src/doctor/progress.ts';
 import { DialError, type Transport } from '../../../src/hosts/transport.ts';
 
 /** Takes connections and never says a word. */

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
-import { buildReportSections } from '../../../src/doctor/render.ts';
+import { buildReportSections } from '../../../src/doctor/report/render.ts';
 import { formatDiagnosis } from '../../../src/frontends/doctor-text.ts';
 import { Home } from '../../support/home.ts';
 import { rejected, report, zap } from '../answer.ts';

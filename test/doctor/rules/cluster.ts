@@ -1,7 +1,7 @@
 /** Snapshots of clusters that are well, in the shapes that people have. */
 
 import type { DialEvidence, Evidence, FileEvidence, FileRole, MemberEvidence } from '../../../src/doctor/evidence.ts';
-import { buildFileEvidence } from '../../../src/doctor/file-evidence.ts';
+import { buildFileEvidence } from '../../../src/doctor/files/parse.ts';
 import type { EffectiveSetting } from '../../../src/etcd/effective-settings.ts';
 import { inspectCertificates } from '../../../src/pki/certificate.ts';
 import {

@@ -8,7 +8,7 @@ import { diagnose } from '../../../src/doctor/diagnose.ts';
 import type { Evidence } from '../../../src/doctor/evidence.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
 import { addPeerTlsCommands } from '../../../src/doctor/fix/peer-tls.ts';
-import { buildReportSections } from '../../../src/doctor/render.ts';
+import { buildReportSections } from '../../../src/doctor/report/render.ts';
 import type { Diagnosis } from '../../../src/doctor/types.ts';
 import { writeBriefly } from '../brief.ts';
 import { type Break, broken, loseQuorum } from './break.ts';

@@ -1,7 +1,7 @@
 /** What users write around a log, as facts. The sentences are as people write them in forums, with other names. */
 import { describe, expect, it } from 'vitest';
+import type { Told } from '../../../src/doctor/context/types.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
-import type { Told } from '../../../src/doctor/told/types.ts';
 import { answer, rejected, show, zap } from '../answer.ts';
 
 const LOG = zap('etcdserver/server.go:1', 'some requests were lost on the way', { level: 'info' });

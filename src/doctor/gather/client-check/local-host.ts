@@ -8,7 +8,7 @@ import { readRegularFile } from '../../../base/regular-file.ts';
 import { isWindows } from '../../../base/system.ts';
 import { openTls, TIMEOUTS } from '../../../etcd-client/connect.ts';
 import { dialDirectly } from '../../../hosts/dial.ts';
-import { MAX_FILE_BYTES } from '../../file-evidence.ts';
+import { MAX_FILE_BYTES } from '../../files/parse.ts';
 import { readLocalFile } from '../client.ts';
 import { waitForVerdict } from '../handshake.ts';
 import { type Channel, type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type TlsRequest } from './host.ts';

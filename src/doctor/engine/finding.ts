@@ -1,0 +1,90 @@
+/** Builds findings from observations. */
+
+import { clean, cleanLine } from '../../base/clean.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { unique } from '../../base/unique.ts';
+import type { Evidence } from '../evidence.ts';
+import { findMemberAt, isLoopback } from '../queries.ts';
+import { isMasked } from '../report/suggest-commands.ts';
+import type { Cause, Certainty, Finding, Observation } from '../types.ts';
+
+/** A cause with the steps that fit the cluster. */
+export type FixableCause = Omit<Cause, 'fix'> & Pick<Finding, 'fix' | 'withProfile'>;
+
+export const CERTAINTY_ORDER: Record<Certainty, number> = { proved: 0, likely: 1, possible: 2 };
+/** Per finding; the log has the rest. */
+const MAX_EVIDENCE = 12;
+
+export const findCause = (causes: readonly Cause[], id: string): Cause | undefined =>
+  causes.find((cause) => cause.id === id);
+
+export function createFinding(
+  cause: FixableCause,
+  observations: readonly Observation[],
+  certainty?: Certainty,
+): Finding {
+  const sorted = observations.toSorted((a, b) => CERTAINTY_ORDER[a.certainty] - CERTAINTY_ORDER[b.certainty]);
+  const values = Object.assign({}, ...sorted.toReversed().map((each) => each.values ?? {})) as Record<string, string>;
+  // Commands have their own scheme before it.
+  if (values.target !== undefined) values.target = values.target.replace(/^[a-z]+:\/\/|(?<=[^/])\/.*$/g, '');
+  const usable = Object.fromEntries(Object.entries(values).filter(([, value]) => !isMasked(value)));
+  const sure = certainty ?? sorted[0]?.certainty ?? 'possible';
+  const fill = ({ words, commands }: Pick<Finding['fix'], 'words' | 'commands'>) => ({
+    words: words.map((text) => fillTemplate(text, { ...UNNAMED, ...values }, cleanLine)),
+    commands: commands.map((text) =>
+      fillTemplate(readFromSender(text, usable), usable, (value) => quote(cleanLine(value))),
+    ),
+  });
+  return {
+    id: cause.id,
+    title: fillTemplate(
+      sorted.find(({ title }) => title !== undefined)?.title ?? cause.title,
+      { ...UNNAMED, ...values },
+      cleanLine,
+    ),
+    certainty: sure,
+    hosts: unique(sorted.flatMap(({ hosts }) => hosts)).map(cleanLine),
+    evidence: unique(sorted.flatMap((each) => each.evidence))
+      .slice(0, MAX_EVIDENCE)
+      .map(clean),
+    explanation: cause.explanation,
+    fix: {
+      ...fill(cause.fix),
+      ...(cause.fix.procedure && { procedure: cause.fix.procedure }),
+      ...(cause.fix.withoutQuorum && { withoutQuorum: true as const }),
+      ...(cause.fix.by !== undefined && !observations.every(({ isManual }) => isManual) && { by: cause.fix.by }),
+    },
+    ...(cause.withProfile && { withProfile: { ...cause.withProfile, ...fill(cause.withProfile) } }),
+    ...(sure !== 'proved' && cause.confusedWith !== undefined && { decide: Object.values(cause.confusedWith) }),
+  };
+}
+
+/** For sentences without their value. */
+const UNNAMED = { address: t`that address`, name: t`the dialled name`, remote: t`the other end` };
+
+/** Replaces `{name}` by its value, or by the name in capitals for the user to fill in. */
+const fillTemplate = (text: string, values: Record<string, string>, shown: (value: string) => string): string =>
+  text.replace(/\{(\w+)\}/g, (_, name: string) =>
+    values[name] === undefined ? name.toUpperCase() : shown(values[name]),
+  );
+
+/** A certificate that was only seen on a connection is in no file here. */
+const readFromSender = (command: string, { file, sender }: Record<string, string>): string =>
+  file === undefined && sender !== undefined
+    ? command.replace(
+        'openssl x509 -in {file}',
+        'openssl s_client -connect {sender} </dev/null 2>/dev/null | openssl x509',
+      )
+    : command;
+
+export function addEvidence(finding: Finding, { evidence }: Pick<Observation, 'evidence'>): void {
+  finding.evidence = unique([...finding.evidence, ...evidence.map(clean)]).slice(0, MAX_EVIDENCE);
+}
+
+/** Replaces addresses by member names. Loopback names no host beside others. */
+export function nameMembers(hosts: readonly string[], evidence: Evidence): string[] {
+  const named = hosts.map((host) => findMemberAt(evidence, host)?.name ?? host);
+  const known = unique(named.filter((name) => !isLoopback(name)));
+  return known.length > 0 ? known : [...hosts];
+}

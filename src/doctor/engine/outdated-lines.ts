@@ -1,0 +1,112 @@
+/** Drops log lines about faults that are over: what is measured now wins over what a log reported before. */
+import type { Evidence, LogLine } from '../evidence.ts';
+import { findMember, findMemberAt, isController, isLoopback } from '../queries.ts';
+import { isConnectionAccepted } from '../rules/handshakes.ts';
+import { isPortFree } from '../rules/start.ts';
+
+/**
+ * etcd repeats current errors within this time: it retries streams several times a second and probes peers every 5 s.
+ */
+const REPEAT_INTERVAL_MS = 30_000;
+/** A started member and its peers have found each other after this time. */
+const STARTUP_MS = 3_000;
+/**
+ * In an unhealthy cluster, errors not repeated for this long are over. With backoff, etcd retries every 1 to 2 minutes.
+ */
+const SILENT_MS = 600_000;
+/** A healthy member may be late once, on a busy machine or SD card: only repeated errors count. */
+const MIN_REPEATS = 3;
+/** Connection errors repeat sooner: peers retry within 30 s, clients within 2 minutes. */
+const RETRY_INTERVAL_MS = { dialler: 90_000, acceptor: 150_000 } as const;
+/** The prober reports a connection as broken at most this long after it was restored. */
+const RESTORED_MS = 10_000;
+/**
+ * Clients that need access keep retrying. Rejections over a shorter time are a single visit, such as an earlier
+ * inspection.
+ */
+const VISIT_MS = 5_000;
+
+/** Every member is healthy, and every connection works. */
+export const isAllWell = ({ members, dials }: Evidence): boolean =>
+  members.length > 0 &&
+  members.every(({ sample }) => sample?.healthy === true && sample.denied === undefined) &&
+  dials.every(({ stage }) => stage === 'ok');
+
+export function dropOutdatedLines(evidence: Evidence): Evidence {
+  const { door, members, dials, lines, at, changedAt = 0 } = evidence;
+  if (door === 'lines') return evidence;
+  const isWell = isAllWell(evidence);
+  const endOf = isWell ? () => at - REPEAT_INTERVAL_MS : (line: LogLine) => findEnd(evidence, line);
+  const started = isWell ? members.map(({ name }) => findStart(evidence, name) + STARTUP_MS) : [];
+  const recent = lines.filter((line) => {
+    const { lastAt = line.at, host = '' } = line;
+    const skewMs = findMember(evidence, host)?.clock?.skewMs ?? 0;
+    const isPast = lastAt !== undefined && lastAt - skewMs < Math.max(changedAt, endOf(line), ...started);
+    return !isPast && !isPortFree(evidence, line) && !isNameKnown(evidence, line) && !isAlarmCleared(evidence, line);
+  });
+  if (!isWell) return { ...evidence, lines: recent };
+  // Clients on this computer were rejected before the fix and are accepted now.
+  const isHere = dials.some(({ from, address }) => isController(from) && isLoopback(address ?? ''));
+  const isOurs = (line: LogLine): boolean =>
+    isHere && isRefusal(line) && line.port === 'client' && isLoopback(line.remote ?? '');
+  const current = recent.filter((line) => !isSingleVisit(line) && !isOurs(line));
+  return { ...evidence, lines: current.filter(({ message }) => isRepeated(current, message)) };
+}
+
+/** The host could not resolve a name when it printed the line, and can now. */
+function isNameKnown(evidence: Evidence, { host = '', raw }: LogLine): boolean {
+  const [, name = ''] = /\blookup ([\w.-]{1,253})(?: on \S{1,60}?)?: /.exec(raw) ?? [];
+  return (findMember(evidence, host)?.facts?.resolves?.[name]?.length ?? 0) > 0;
+}
+
+/** The database was full when the member printed the line, and the member is healthy and without an alarm now. */
+function isAlarmCleared(evidence: Evidence, { host = '', raw }: LogLine): boolean {
+  const { sample } = findMember(evidence, host) ?? {};
+  const isCleared = sample?.healthy === true && sample.alarms?.length === 0;
+  return isCleared && /database space exceeded|\bNOSPACE\b|exceeded backend quota|etcdserver: no space/.test(raw);
+}
+
+/** Lines within a few seconds tell of one event, such as the heartbeats that a leader misses while another member starts. */
+function isRepeated(lines: readonly LogLine[], message: string): boolean {
+  const alike = lines.filter((line) => line.message === message);
+  const times = alike.flatMap(({ at, lastAt = at }) => (at === undefined || lastAt === undefined ? [] : [at, lastAt]));
+  const isBurst = times.length > 0 && Math.max(...times) - Math.min(...times) < VISIT_MS;
+  return !isBurst && alike.reduce((sum, { count }) => sum + count, 0) >= MIN_REPEATS;
+}
+
+/** By this computer's clock; 0 if unknown. */
+function findStart(evidence: Evidence, host: string): number {
+  const { process, clock } = findMember(evidence, host) ?? {};
+  return (process?.startedAt ?? 0) - (clock?.skewMs ?? 0);
+}
+
+/** In an unhealthy cluster: the time before which a running process would have repeated the line, were the fault still there. */
+function findEnd(evidence: Evidence, line: LogLine): number {
+  const { at } = evidence;
+  const { host = '', side, program, count } = line;
+  const { process } = findMember(evidence, host) ?? {};
+  if (process === undefined) return 0;
+  const start = findStart(evidence, host);
+  // A process that is restarted again and again has not got over its fault.
+  const isStable = !process.restarts || start < at - REPEAT_INTERVAL_MS;
+  return Math.max(
+    program === 'etcd' && isStable ? start : 0,
+    count >= MIN_REPEATS ? at - SILENT_MS : 0,
+    isSingleVisit(line) ? at - VISIT_MS : 0,
+    side === undefined ? 0 : at - (isRestored(evidence, line) ? RESTORED_MS : RETRY_INTERVAL_MS[side]),
+  );
+}
+
+/** The members of a reported connection reach and accept each other now. */
+function isRestored(evidence: Evidence, { host = '', remote = '', side, port }: LogLine): boolean {
+  const other = findMemberAt(evidence, remote)?.name;
+  if (other === undefined || port === undefined) return false;
+  const [from, to] = side === 'dialler' ? [host, other] : [other, host];
+  return isConnectionAccepted(evidence, { from, to, port });
+}
+
+const isRefusal = ({ message }: LogLine): boolean => message.startsWith('rejected connection');
+const isSingleVisit = (line: LogLine): boolean => {
+  const { at, lastAt = at } = line;
+  return isRefusal(line) && at !== undefined && lastAt !== undefined && lastAt - at < VISIT_MS;
+};

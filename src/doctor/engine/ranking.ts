@@ -1,0 +1,120 @@
+/** Orders findings: root causes first, each followed by its consequences. */
+import type { Evidence } from '../evidence.ts';
+import type { Cause, Finding, Observation } from '../types.ts';
+import { addEvidence, CERTAINTY_ORDER, findCause } from './finding.ts';
+
+/** Sorts by certainty and puts consequences directly after their cause. */
+export function rankFindings(findings: readonly Finding[], causes: readonly Cause[]): Finding[] {
+  const sorted = findings.toSorted((a, b) => CERTAINTY_ORDER[a.certainty] - CERTAINTY_ORDER[b.certainty]);
+  const parent = (finding: Finding): Finding | undefined =>
+    sorted.find(
+      (other) =>
+        other !== finding &&
+        other.certainty !== 'possible' &&
+        (isRootOf(causes, other.id, finding.id)
+          ? CERTAINTY_ORDER[other.certainty] <= CERTAINTY_ORDER[finding.certainty]
+          : // If each may cause the other, the more certain one is the root.
+            CERTAINTY_ORDER[other.certainty] < CERTAINTY_ORDER[finding.certainty] &&
+            findCause(causes, other.id)?.leadsTo?.includes(finding.id) === true),
+    );
+  const roots = sorted.filter((finding) => parent(finding) === undefined);
+  const below = (root: Finding): Finding[] =>
+    sorted
+      .filter((finding) => parent(finding) === root)
+      .flatMap((finding) => [{ ...finding, under: root.id }, ...below(finding)]);
+  return roots.flatMap((root) => [root, ...below(root)]);
+}
+
+const isRootOf = (causes: readonly Cause[], from: string, to: string): boolean =>
+  listConsequences(causes, from).has(to) && !listConsequences(causes, to).has(from);
+
+const known = new WeakMap<readonly Cause[], Map<string, ReadonlySet<string>>>();
+
+/** Returns direct and indirect consequences. */
+function listConsequences(causes: readonly Cause[], from: string): ReadonlySet<string> {
+  const found = known.get(causes) ?? new Map<string, ReadonlySet<string>>();
+  known.set(causes, found);
+  const before = found.get(from);
+  if (before !== undefined) return before;
+  const all = new Set(findCause(causes, from)?.leadsTo);
+  // The loop also visits ids added during it.
+  for (const id of all) for (const next of findCause(causes, id)?.leadsTo ?? []) all.add(next);
+  found.set(from, all);
+  return all;
+}
+
+/** A cause and its consequences explain each other's lines. */
+const isRival = ({ id }: Observation, other: Observation, causes: readonly Cause[]): boolean =>
+  id !== other.id &&
+  findCause(causes, other.id)?.isHarmless !== true &&
+  !isRootOf(causes, id, other.id) &&
+  !isRootOf(causes, other.id, id) &&
+  findCause(causes, id)?.leadsTo?.includes(other.id) !== true &&
+  findCause(causes, other.id)?.leadsTo?.includes(id) !== true;
+
+/**
+ * Decides how certain a cause is. Rules only say what a message is: the statement of a fault, its usual sign, or one of several.
+ * Proved is what was measured, or what etcd says of itself, if no other cause explains the same line.
+ */
+export const decideCertainties = (observed: readonly Observation[], causes: readonly Cause[]): Observation[] => {
+  const byLine = new Map<unknown, Observation[]>();
+  for (const each of observed)
+    for (const line of each.lines ?? []) byLine.set(line, [...(byLine.get(line) ?? []), each]);
+  return observed.map((suspect) => {
+    if (suspect.certainty !== 'proved') return suspect;
+    const hasRival = (suspect.lines ?? []).some((line) =>
+      byLine.get(line)?.some((other) => isRival(suspect, other, causes)),
+    );
+    return hasRival ? { ...suspect, certainty: 'likely' } : suspect;
+  });
+};
+
+/** A program’s last words outrank its warnings before. */
+export const isLast = ({ lines = [] }: Observation): boolean =>
+  lines.some(({ level, message }) => level === 'fatal' || message.startsWith('panic: '));
+
+/** Ids of the causes that stopped members name themselves. etcd prints errors in its flags without a level. */
+export function listFatalCauses(
+  observed: readonly Observation[],
+  { members }: Evidence,
+  causes: readonly Cause[],
+): Set<string> {
+  const stopped = members.flatMap(({ name, notRunning }) => (notRunning ? name : []));
+  const isFatal = (each: Observation): boolean =>
+    each.certainty === 'proved' &&
+    (isLast(each) || isRootOf(causes, each.id, 'member-down')) &&
+    each.lines?.some(({ host = '', isOwn }) => isOwn && stopped.includes(host)) === true;
+  const all = observed.filter(isFatal);
+  const getTime = ({ lines = [] }: Observation): number =>
+    lines.reduce((last, { at = 0, lastAt = at }) => Math.max(last, lastAt), 0);
+  // The log also has the start before, whose fault may be fixed by now.
+  const isOutdated = (each: Observation): boolean =>
+    all.some((other) => other.hosts[0] === each.hosts[0] && getTime(other) > getTime(each));
+  return new Set(all.filter((each) => !isOutdated(each)).map(({ id }) => id));
+}
+
+/**
+ * A cause proved by measured facts replaces its lookalikes and all possible causes. Other causes from log lines become
+ * at most likely, since logs also report past faults. Remaining faults show in the next inspection. But a member's reason for
+ * stopping stands, unless the facts describe the same fault more exactly.
+ * @param ids of the causes that measured facts prove, and of those that stopped members name
+ */
+export function preferMeasuredCauses(
+  findings: readonly Finding[],
+  { certain, fatal }: Record<'certain' | 'fatal', ReadonlySet<string>>,
+  { door }: Evidence,
+  causes: readonly Cause[],
+): Finding[] {
+  const proved = findings.filter(({ id }) => certain.has(id));
+  if (door === 'lines' || proved.length === 0) return [...findings];
+  return findings.flatMap((finding) => {
+    // A root cause of a measured one is current, too.
+    const isRoot = finding.certainty === 'proved' && proved.some(({ id }) => isRootOf(causes, finding.id, id));
+    if (certain.has(finding.id) || isRoot) return [finding];
+    const looksLike = findCause(causes, finding.id)?.confusedWith ?? {};
+    const alike = proved.find(({ id }) => id in looksLike);
+    if (alike !== undefined) addEvidence(alike, finding);
+    if (alike !== undefined || finding.certainty === 'possible') return [];
+    return [fatal.has(finding.id) ? finding : { ...finding, certainty: 'likely' as const }];
+  });
+}

@@ -1,0 +1,75 @@
+/** Finds log lines about errors that no rule explains. */
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import type { Evidence, LogLine } from '../evidence.ts';
+import { describeService, USUAL_SERVICE } from '../fix/service.ts';
+import type { Diagnosis, Observation } from '../types.ts';
+import { quoteLine } from './patterns.ts';
+import { listSearchLinks } from './search-link.ts';
+
+const MAX_LINES = 10;
+/** Longer logs are not pasted through a terminal that breaks lines. */
+const MAX_PASTE_LINES = 1000;
+
+/** Returns error lines that no observation explains, and what to gather. */
+export function collectUnknownLines(
+  { door, lines, manager, members }: Evidence,
+  observations: readonly Observation[],
+  unexplained: readonly string[],
+): Diagnosis['unknown'] {
+  const known = new Set<LogLine>(observations.flatMap((each) => each.lines ?? []));
+  // A short paste may contain both a rejoined line and its first part.
+  const heads = lines.length > MAX_PASTE_LINES ? [] : [...known].map(({ raw }) => raw);
+  const isKnown = (line: LogLine): boolean => known.has(line) || heads.some((raw) => line.raw.startsWith(raw));
+  // Rows that may belong together are there by themselves, too.
+  const rows = lines.length > MAX_PASTE_LINES ? [] : lines.map(({ raw }) => raw);
+  const isJoined = ({ raw }: LogLine): boolean => rows.some((row) => row.length < raw.length && raw.startsWith(row));
+  const printed = lines.filter((line) => !line.isProse && !line.isSetting && !isJoined(line));
+  const bad = printed.filter((line) => mentionsTrouble(line) && !isKnown(line) && !WITH_OUTPUT.test(line.raw));
+  // A log without any known line is not a clean result.
+  const isRead = observations.length > 0 || door !== 'lines' || lines.some(isUnderstood);
+  const open = bad.length > 0 || isRead ? bad : printed;
+  if (open.length + unexplained.length === 0) return { lines: [], gather: [] };
+  const advice = open.filter(({ message }) => ADVICE.test(message));
+  const service = manager === undefined ? USUAL_SERVICE : describeService({ manager });
+  const search = listSearchLinks(advice.length > 0 ? advice : open, { lines, members });
+  return {
+    lines: unique([...advice.map(quoteLine), ...unexplained, ...open.map(quoteLine)]).slice(0, MAX_LINES),
+    ...(advice.length > 0 && { advice: unique(advice.map(quoteLine)).slice(0, MAX_LINES) }),
+    ...(search.length > 0 && { search }),
+    gather: [
+      service.log(1000) === ''
+        ? t`The whole log of every member from its last start on, not only the last lines.`
+        : t`The whole log of every member from its last start on, not only the last lines: ${service.log(1000)}`,
+      service.settings === ''
+        ? t`How etcd is started: its command line, and its environment or configuration file.`
+        : t`How etcd is started: ${service.settings}, and its environment or configuration file.`,
+      t`What etcdctl endpoint status says with the same flags.`,
+    ],
+  };
+}
+
+/** A typed command with what it printed: the lines are there by themselves, too. */
+const WITH_OUTPUT =
+  /^(?:\[?[\w.+-]{1,32}@[\w.-]{1,64}[: ][^#$%>]{0,100}[#$%>]|[$#]) (?:sudo )?(?:etcdctl|kubectl|curl|systemctl|docker) /;
+
+/** An error that names its remedy. */
+const ADVICE =
+  /\b(?:please (?!report|file|see|wait|find|help|contact)\w+|you (?:need|must|should|have) to?\b|(?:must|should|needs? to) be (?:set|given|specified|enabled|disabled|configured|provided)|try (?:again )?(?:with|using|to|running|setting)|(?:use|set|add|run|specify) (?:the )?["'`-]{1,2}[\w-]+|instead\b)/i;
+
+/** Also what Patroni reports as it goes along. */
+const isUnderstood = ({ program, level, message }: LogLine): boolean =>
+  program !== 'unknown' || level !== undefined || /\bINFO: /.test(message);
+
+/** Lines around an error, such as stack frames: they show where it occurred, not what it is. A unit has "Restart=on-failure". */
+const STACK_FRAME =
+  /Some fatal errors occurred:?$|^(?:NAME|ENDPOINT) +[|A-Z]|^[A-Z]\w+=|^Error checking extension|^To see the stack trace|^(?:at \S+\(|File "|raise |Traceback \(|\.\.\. \d+ more|goroutine \d|\^+$|\s*\S+\.go:\d{1,6} \+0x)/;
+
+const mentionsTrouble = ({ level, error, message }: LogLine): boolean =>
+  error !== '' ||
+  level === 'error' ||
+  level === 'fatal' ||
+  (!STACK_FRAME.test(message) &&
+    /\b(?:fail(?:ed|ure)|error|denied|refused|invalid|cannot|could not|unable|timed out|panic|unhealthy|\w+(?:Exception|Error))\b/i.test(
+      message,
+    ));

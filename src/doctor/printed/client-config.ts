@@ -1,0 +1,99 @@
+/** A client's configuration in a pasted text: its settings as evidence, and fixes in its own syntax. */
+import { posix } from 'node:path';
+import { cleanLine } from '../../base/clean.ts';
+import { t } from '../../base/language.ts';
+import { readClientConfigs } from '../client/read/index.ts';
+import type { ClientChange, ClientConfig, ClientSetting } from '../client/types.ts';
+import type { Evidence } from '../evidence.ts';
+import type { Edit, Finding } from '../types.ts';
+
+/** Longer texts are logs. */
+const MAX_CHARACTERS = 100_000;
+
+/** Typed commands are left to the rules that know their output, too. Of several connections, none is known to be the one that fails. */
+export function readPastedConfig(rows: readonly string[]): ClientConfig | undefined {
+  const text = rows.join('\n');
+  const all = text.length > MAX_CHARACTERS ? [] : readClientConfigs(text, { knownOnly: true });
+  const [config, ...others] = all.filter(({ program }) => program.reload !== 'rerun');
+  return others.length === 0 ? config : undefined;
+}
+
+export const toEvidence = (config: ClientConfig): Pick<Evidence, 'program' | 'clientSettings'> => {
+  const { program, endpoints, ca, certificate, key, verifies, ignored } = config;
+  return {
+    program: { id: program.id, name: program.name },
+    clientSettings: {
+      urls: endpoints.map(({ url }) => url),
+      ...(ca && { ca: ca.value }),
+      ...(certificate && { certificate: certificate.value }),
+      ...(key && { key: key.value }),
+      verifies,
+      ignored: Object.fromEntries(ignored.map(({ role, setting }) => [role, setting.name])),
+    },
+  };
+};
+
+interface Correction {
+  words: string;
+  edits: Edit[];
+  setting?: ClientSetting | undefined;
+}
+
+function correct(id: string, config: ClientConfig): Correction | undefined {
+  const { program, endpoints, scheme, ca, certificate } = config;
+  const beside = (name: string): string => posix.join(posix.dirname((ca ?? certificate)?.path ?? '/path/to/.'), name);
+  const restore = (...roles: string[]): Correction | undefined => {
+    const ignored = config.ignored.filter(({ role }) => roles.includes(role));
+    const words = t`Put the setting where ${program.name} reads it.`;
+    return ignored[0] && { words, setting: ignored[0].setting, edits: ignored.flatMap(({ edits }) => edits) };
+  };
+  // The program already reads a file from that folder, so it needs no new mount.
+  const add = (change: ClientChange): Edit[] =>
+    config.edit(change).filter(({ text }) => !(ca ?? certificate) || /etcd-(?:ca|client|client-key)\.pem/.test(text));
+  const ofPeers = endpoints.filter(({ url }) => url.endsWith(':2380'));
+  if (id === 'client-dials-peer-port')
+    return {
+      words: t`Use etcd’s client port.`,
+      setting: ofPeers[0]?.setting,
+      edits: ofPeers.flatMap((of) => config.edit({ endpoint: { of, port: 2379 } })),
+    };
+  if (id === 'http-to-tls-port' && endpoints.some(({ url }) => url.startsWith('http:')))
+    return (
+      restore('scheme') ?? {
+        words: t`Switch to HTTPS.`,
+        setting: scheme ?? endpoints[0]?.setting,
+        edits: config.edit({ scheme: 'https' }),
+      }
+    );
+  if (id === 'client-without-ca' && ca === undefined)
+    return (
+      restore('ca') ?? {
+        words: t`Copy etcd’s CA certificate to ${beside('etcd-ca.pem')}.`,
+        edits: add({ ca: beside('etcd-ca.pem') }),
+      }
+    );
+  if (id === 'client-without-certificate' && certificate === undefined)
+    return (
+      restore('certificate', 'key') ?? {
+        words: t`Give ${program.name} a client certificate and key from the CA that etcd trusts.`,
+        edits: add({ certificate: beside('etcd-client.pem'), key: beside('etcd-client-key.pem') }),
+      }
+    );
+  return undefined;
+}
+
+/** Replaces the general fix with edits to the pasted configuration, where that is what has to change. */
+export function fitToConfig(finding: Finding, config: ClientConfig): Finding {
+  const { words = '', edits = [], setting } = correct(finding.id, config) ?? {};
+  if (edits.length === 0) return finding;
+  const { name, reload } = config.program;
+  return {
+    ...finding,
+    source: setting === undefined ? {} : { line: setting.line, text: cleanLine(setting.text) },
+    fix: {
+      words: [cleanLine(reload === 'restart' ? `${words} ${t`Then restart ${name}.`}` : words)],
+      commands: [],
+      edits,
+    },
+  };
+}

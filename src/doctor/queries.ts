@@ -1,0 +1,205 @@
+/** Queries over the evidence, shared by the rules: settings, URLs, files, and their text forms. Pure. */
+import { t } from '../base/language.ts';
+import { unique } from '../base/unique.ts';
+import type { EffectiveSetting } from '../etcd/effective-settings.ts';
+import { findListed } from '../etcd/members.ts';
+import { stripBrackets } from '../pki/hostname.ts';
+import { normalizeIp, parseIp } from '../pki/ip.ts';
+import type { DialEvidence, Evidence, FileEvidence, LogLine, MemberEvidence } from './evidence.ts';
+
+/** The client's side, that is this computer, in `hosts` of observations and in handshakes. */
+export const CLIENT = '';
+
+/** Several causes use the same query, so its result is kept for each evidence. */
+export function memoize<T>(find: (evidence: Evidence) => T): (evidence: Evidence) => T {
+  const found = new WeakMap<Evidence, T>();
+  return (evidence) => {
+    const before = found.get(evidence);
+    if (before !== undefined) return before;
+    const value = find(evidence);
+    found.set(evidence, value);
+    return value;
+  };
+}
+
+export const findMember = ({ members }: Evidence, name: string): MemberEvidence | undefined =>
+  members.find((member) => member.name === name);
+
+/** The member with that name or address. An address that several members share identifies none. */
+export function findMemberAt(evidence: Evidence, host: string): MemberEvidence | undefined {
+  const having = evidence.members.filter(
+    ({ addresses, clientUrl = '', peerUrl = '' }) =>
+      addresses.includes(host) || [clientUrl, peerUrl].some((url) => parseUrl(url)?.host === host),
+  );
+  return findMember(evidence, host) ?? (having.length > 1 || isLoopback(host) ? undefined : having[0]);
+}
+
+/** If the configuration file cannot be read, all settings would look like defaults. */
+export const findSetting = (member: MemberEvidence, flag: string): EffectiveSetting | undefined =>
+  hasKnownSettings(member) || flag === 'config-file'
+    ? member.settings.find((setting) => setting.flag === flag)
+    : undefined;
+
+/** '' where it is not set. */
+export const getSettingValue = (member: MemberEvidence, flag: string): string =>
+  findSetting(member, flag)?.value.trim() ?? '';
+
+/** Also where a pasted text has only a variable for its value. */
+export const isSettingGiven = (member: MemberEvidence, flag: string): boolean =>
+  getSettingValue(member, flag) !== '' || member.hiddenSettings?.includes(flag) === true;
+
+/** Go's strconv.ParseBool, as etcd's flags take it. */
+export const isFlagOn = (member: MemberEvidence, flag: string): boolean =>
+  /^(?:1|t|T|true|TRUE|True)$/.test(getSettingValue(member, flag));
+
+/** "Not set" is only known for a member whose settings were read. */
+export const hasKnownSettings = ({ settings, configFile }: MemberEvidence): boolean =>
+  settings.length > 0 && configFile?.broken === undefined;
+
+/** "trusted-ca-file=/etc/etcd/ca.pem (/etc/default/etcd:3)" */
+export const formatSetting = ({ flag, value, from }: EffectiveSetting): string => `${flag}=${value} (${from})`;
+
+export const splitList = (value: string): string[] =>
+  value
+    .split(',')
+    .map((each) => each.trim())
+    .filter((each) => each !== '');
+
+export interface UrlParts {
+  url: string;
+  scheme: string;
+  /** Without brackets, an address in its shortest form. */
+  host: string;
+  port: string;
+}
+
+/** @returns undefined if it has no scheme or no host */
+export function parseUrl(url: string): UrlParts | undefined {
+  const match = /^([a-z][a-z0-9+.-]{0,20}):\/\/(\[[^\]/]{1,80}\]|[^:/[\]]{1,253})(?::(\d{1,5}))?(?:\/|$)/i.exec(
+    url.trim(),
+  );
+  if (match === null) return undefined;
+  const [, scheme = '', host = '', port = ''] = match;
+  return { url: url.trim(), scheme: scheme.toLowerCase(), host: normalizeIp(stripBrackets(host)), port };
+}
+
+export const getSettingUrls = (member: MemberEvidence, flag: string): UrlParts[] =>
+  splitList(getSettingValue(member, flag)).flatMap((url) => parseUrl(url) ?? []);
+
+export const isIpAddress = (host: string): boolean => parseIp(host) !== undefined;
+
+export const isLoopback = (host: string): boolean =>
+  host === 'localhost' || host === '::1' || (isIpAddress(host) && host.startsWith('127.'));
+
+/** 0.0.0.0, ::, and the forms that ss and netstat print for all addresses. */
+export const isWildcardAddress = (host: string): boolean => ['0.0.0.0', '::', '*', ''].includes(host);
+
+/** Whether a listener at one address accepts connections to the other. */
+export const isReachableAt = (listening: string, dialled: string): boolean =>
+  isWildcardAddress(listening) || normalizeIp(stripBrackets(listening)) === normalizeIp(stripBrackets(dialled));
+
+/** `name=url` pairs of --initial-cluster. */
+export function parseInitialCluster(member: MemberEvidence): { name: string; url: string }[] {
+  return splitList(getSettingValue(member, 'initial-cluster')).flatMap((pair) => {
+    const at = pair.indexOf('=');
+    return at < 0 ? [] : { name: pair.slice(0, at).trim(), url: pair.slice(at + 1).trim() };
+  });
+}
+
+/** After the first start etcd ignores the initial-… settings. Undefined: not known. */
+export const isInitialised = ({ dataDir }: MemberEvidence): boolean | undefined =>
+  dataDir === undefined ? undefined : dataDir.exists && dataDir.hasWal;
+
+export function getClientUrls(evidence: Evidence, member: MemberEvidence): UrlParts[] {
+  const urls = [
+    ...evidence.dials.flatMap(({ to, from, port, url }) =>
+      to === member.name && port === 'client' && isController(from) ? url : [],
+    ),
+    ...(member.clientUrl === undefined ? [] : [member.clientUrl]),
+  ];
+  // If a name does not resolve, the name itself is wrong, whatever the certificate has.
+  const nowhere = evidence.dials.flatMap(({ stage, url }) => (stage === 'dns' ? parseUrl(url)?.host : []));
+  return unique(urls)
+    .flatMap((url) => parseUrl(url) ?? [])
+    .filter(({ host }) => !nowhere.includes(host));
+}
+
+/** The cluster's own member list: of a healthy member, else of any other one. */
+export function getMemberList({
+  members,
+}: {
+  members: readonly MemberEvidence[];
+}): NonNullable<MemberEvidence['memberList']> {
+  const listing = members.filter(({ memberList = [] }) => memberList.length > 0);
+  return (listing.find(({ sample }) => sample?.healthy === true) ?? listing[0])?.memberList ?? [];
+}
+
+/** Whether the first member has the other one in its list; true if its list is not known. */
+export const hasListedMember = ({ memberList = [] }: MemberEvidence, other: MemberEvidence): boolean =>
+  memberList.length === 0 || findListed(memberList, other) !== undefined;
+
+/** Members of different clusters never dial each other. */
+export const isSameCluster = (one: MemberEvidence, other: MemberEvidence): boolean =>
+  hasListedMember(one, other) && hasListedMember(other, one);
+
+/** The peer URLs at which `from` dials `to`: from its member list, else from its settings, else from the evidence. */
+export function getPeerUrls(from: MemberEvidence | undefined, to: MemberEvidence): UrlParts[] {
+  if (from !== undefined && !isSameCluster(from, to)) return [];
+  const listed = findListed(from?.memberList ?? [], to)?.peerUrls ?? [];
+  const pairs = from === undefined || isInitialised(from) === true ? [] : parseInitialCluster(from);
+  // A URL that is listed twice, or that is the member's own, is wrong for one of them: its certificate is not the problem.
+  const own = from === undefined ? [] : splitList(getSettingValue(from, 'initial-advertise-peer-urls'));
+  const initial = pairs.flatMap(({ name, url }) =>
+    name === to.name && !own.includes(url) && pairs.filter((each) => each.url === url).length === 1 ? url : [],
+  );
+  const urls = listed.length > 0 ? listed : pairs.length > 0 ? initial : to.peerUrl === undefined ? [] : [to.peerUrl];
+  return unique(urls).flatMap((url) => parseUrl(url) ?? []);
+}
+
+export const isController = (name: string): boolean => name === CLIENT || name === 'controller';
+
+export const hasReachedTls = ({ stage }: DialEvidence): boolean => stage !== 'dns' && stage !== 'tcp';
+
+/** The dialling side as `hosts` of findings name it. */
+export const toHost = (from: string): string => (isController(from) ? CLIENT : from);
+
+/** The name of a host in a sentence. */
+export const formatSide = (name: string): string => (isController(name) ? t`this computer` : name);
+
+/** "/etc/etcd/peer.pem on pi2" */
+export const formatFile = ({ path, inside }: Pick<FileEvidence, 'path' | 'inside'>, host: string): string => {
+  if (inside === undefined) return t`${path} on ${formatSide(host)}`;
+  return inside.mounted
+    ? t`${path} on ${formatSide(host)} (${inside.path} in its container)`
+    : t`${path} in the container of ${formatSide(host)} (not mounted from the host)`;
+};
+
+/** Without milliseconds, as Go prints them. A number that is no valid date is printed as it is. */
+export const formatTime = (at: number): string =>
+  Math.abs(at) <= 8.64e15 ? new Date(at).toISOString().replace(/\.\d+Z$/, 'Z') : String(at);
+
+/** Programs leave these words out of most messages. */
+const SMALL_WORDS =
+  /\b(?:the|an?|my|our|is|was|were|has|have|had|only|this|that|and|but|of|from|with|without|i|we|it|now|after)\b/gi;
+const MIN_SMALL_WORDS = 2;
+
+const isSentence = ({ raw, isProse, isSetting, program, level }: LogLine): boolean =>
+  isProse === true ||
+  (program === 'unknown' &&
+    level === undefined &&
+    isSetting !== true &&
+    !/^(?:panic|error|fatal)\b/i.test(raw) &&
+    [...raw.matchAll(SMALL_WORDS)].length >= MIN_SMALL_WORDS);
+
+/** What a user writes, also where a sentence has words of errors and so is no prose to the reader of logs. */
+export const listSentences = memoize(({ lines, told = [] }: Evidence): string[] =>
+  unique([...told.map(({ quote }) => quote), ...lines.filter(isSentence).map(({ raw }) => raw)]),
+);
+
+/** The first command of a text that begins so, with the rows that it goes on in after a backslash. */
+export function findCommand(lines: readonly LogLine[], begin: RegExp): { rows: readonly LogLine[]; text: string } {
+  const start = lines.findIndex(({ raw }) => begin.test(raw));
+  const end = lines.findIndex(({ raw }, index) => index >= start && !/\\\s*$/.test(raw));
+  const rows = start < 0 ? [] : lines.slice(start, end < 0 ? undefined : end + 1);
+  return { rows, text: rows.map(({ raw }) => raw.replace(/\\\s*$/, '')).join(' ') };
+}

@@ -1,0 +1,69 @@
+/** Fits an answer into a few lines by choosing among whole forms of its parts. Nothing is ever cut. */
+import { displayWidth, wrap } from '../../terminal/width.ts';
+import type { ReportSection } from './sections.ts';
+
+const MAX_LINES = 8;
+const MAX_WORDS = 70;
+const MAX_NEEDED_WORDS = 78;
+/** What is left of 80 columns beside the margins. */
+const TEXT_CELLS = 75;
+/** Front ends add how to get the full report: ": --verbose". */
+const MORE_CELLS = 11;
+
+/** Sections by the name of their part, in the order of the report. */
+export type Parts<Name extends string> = Record<Name, ReportSection[]>;
+
+function toText(section: ReportSection): string {
+  if (section.kind === 'blank') return '';
+  if (section.kind === 'head') return section.word === undefined ? section.text : `${section.text}  (${section.word})`;
+  if (section.kind === 'more') return `${section.text} ${'.'.repeat(MORE_CELLS - 1)}`;
+  return section.text;
+}
+
+/** A command counts as one line, however long it is. */
+function countLines(section: ReportSection): number {
+  const isWrapped =
+    section.kind === 'head' || section.kind === 'more' || (section.kind === 'text' && !section.isOneLine);
+  const hang = section.kind === 'text' && section.item !== undefined ? displayWidth(section.item) + 1 : 0;
+  const rows = toText(section).split('\n');
+  return isWrapped ? rows.flatMap((row) => wrap(row, TEXT_CELLS - hang)).length : rows.length;
+}
+
+const countWords = (section: ReportSection): number => toText(section).match(/\S+/g)?.length ?? 0;
+
+const add = (sections: readonly ReportSection[], count: (section: ReportSection) => number): number =>
+  sections.reduce((sum, section) => sum + count(section), 0);
+
+export const countSectionLines = (sections: readonly ReportSection[]): number => add(sections, countLines);
+
+type Change<Name extends string> = Partial<Parts<Name>> | false | undefined;
+
+/**
+ * @param least what is shown in any case
+ * @param wishes fuller forms of some parts, the most important first; each is granted if the answer still fits
+ * @param needs the same, but they come first and may take a few more words
+ */
+export function fitSections<Name extends string>(
+  least: Parts<Name>,
+  wishes: readonly Change<Name>[],
+  needs: readonly Change<Name>[] = [],
+): ReportSection[] {
+  const join = (parts: Parts<Name>): ReportSection[] => Object.values<ReportSection[]>(parts).flat();
+  let chosen = least;
+  const grant = (change: Change<Name>, maxWords: number): void => {
+    const changed = { ...chosen, ...change };
+    if (add(join(changed), countLines) <= MAX_LINES && add(join(changed), countWords) <= maxWords) chosen = changed;
+  };
+  for (const need of needs) grant(need, MAX_NEEDED_WORDS);
+  for (const wish of wishes) grant(wish, MAX_WORDS);
+  return join(chosen);
+}
+
+/** Quotations and parentheses are skipped as a whole; "e.g." and its translations end no sentence. */
+const SENTENCE_END = /"[^"]*"|«[^«»]*»|“[^“”]*”|\([^()]*\)|(?<!(?:^|[ .])(?:\p{Ll}|ex|см|напр))([.?!](?= )|[。？！])/gu;
+
+/** The first sentence, the first two, and so on up to the whole text. */
+export function listBeginnings(words: string): string[] {
+  const ends = [...words.matchAll(SENTENCE_END)].flatMap((match) => (match[1] === undefined ? [] : match.index + 1));
+  return [...ends.filter((end) => end < words.length).map((end) => words.slice(0, end)), words];
+}

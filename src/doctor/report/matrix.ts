@@ -1,0 +1,182 @@
+/** Connection matrices: a row for each source, a column for each target, the failure reason in the cell. */
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import { getAlert } from '../../pki/alerts.ts';
+import type { VerifyCode, VerifyProblem } from '../../pki/problems.ts';
+import type { DialEvidence, Evidence } from '../evidence.ts';
+import { hasReachedTls, isController } from '../queries.ts';
+import { simulateHandshakes } from '../rules/handshakes.ts';
+import type { Catalogue, Family, Finding } from '../types.ts';
+
+export interface MatrixCell {
+  /** unchecked: no connection attempt was possible. self: a member does not dial its own peer port. */
+  state: 'ok' | 'failed' | 'unchecked' | 'self';
+  /** Short reason: "name", "CA", "expired", "no answer". '' for ok and self. */
+  word: string;
+}
+
+export interface Matrix {
+  port: 'peer' | 'client';
+  from: string[];
+  to: string[];
+  cells: MatrixCell[][];
+}
+
+const HERE = t`this computer`;
+
+/** A connection attempt, or the evaluated certificates of a connection. */
+interface Link {
+  from: string;
+  to: string;
+  dial?: DialEvidence;
+  problems?: readonly VerifyProblem[];
+}
+
+interface BlamedCause {
+  word: string;
+  hosts: readonly string[];
+  /** undefined: both ports. */
+  port: Matrix['port'] | undefined;
+}
+
+/** Returns a matrix for each port with connection attempts or evaluated certificates. */
+export function buildMatrices(evidence: Evidence, findings: readonly Finding[], { causes }: Catalogue): Matrix[] {
+  const families = new Map(causes.map(({ id, family }) => [id, family]));
+  const blamed = findings
+    .filter(({ certainty }) => certainty !== 'possible')
+    .flatMap(({ id, title, hosts }): BlamedCause[] => {
+      const family = families.get(id);
+      const word = family === undefined ? undefined : describeCause(id, family);
+      return word === undefined ? [] : [{ word, hosts, port: guessPort(`${id} ${title}`) }];
+    });
+  const order = evidence.members.map(({ name }) => name);
+  return (['peer', 'client'] as const).flatMap((port) => {
+    const links = listLinks(evidence, port);
+    const [dialling, dialled] = [links.map(({ from }) => from), links.map(({ to }) => to)];
+    // Members first. This computer's peer-port dials are shown only if no member could dial.
+    const members = unique([...order.filter((name) => dialling.includes(name)), ...dialling]).filter(
+      (name) => name !== HERE,
+    );
+    const isShown = dialling.includes(HERE) && (port === 'client' || members.length === 0);
+    const from = isShown ? [...members, HERE] : members;
+    const to = unique([...order.filter((name) => dialled.includes(name)), ...dialled]);
+    const cells = from.map((row) => to.map((column) => buildCell(row, column, { port, links, blamed })));
+    return from.length === 0 || to.length === 0 ? [] : [{ port, from, to, cells }];
+  });
+}
+
+const toDisplayName = (name: string): string => (isController(name) ? HERE : name);
+
+const listLinks = (evidence: Evidence, port: Matrix['port']): Link[] => [
+  ...evidence.dials
+    .filter((dial) => dial.port === port)
+    .map((dial) => ({ from: toDisplayName(dial.from), to: dial.to, dial })),
+  ...simulateHandshakes(evidence)
+    .filter((each) => each.port === port)
+    .map(({ purpose, presenter, verifier, problems }) =>
+      purpose === 'server'
+        ? { from: toDisplayName(verifier), to: presenter, problems }
+        : { from: toDisplayName(presenter), to: verifier, problems },
+    ),
+];
+
+function buildCell(
+  from: string,
+  to: string,
+  { port, links, blamed }: { port: Matrix['port']; links: readonly Link[]; blamed: readonly BlamedCause[] },
+): MatrixCell {
+  if (from === to && port === 'peer') return { state: 'self', word: '' };
+  const own = links.filter((link) => link.from === from && link.to === to);
+  const tries = own.flatMap(({ dial }) => dial ?? []);
+  const dial = tries.find(({ certificate }) => certificate === 'client') ?? tries[0];
+  const [judged] = own.flatMap(({ problems = [] }) => problems);
+  const seen = dial && describeFailure(dial, port);
+  if (dial !== undefined && seen !== undefined && !hasReachedTls(dial)) return { state: 'failed', word: seen };
+  // Evaluated certificates give a better reason than an alert; findings from logs and files come next.
+  const found = blamed.find(
+    (blame) =>
+      // A silent port has another problem: certificate faults show in a handshake.
+      (blame.port === undefined ? seen !== undefined && seen !== t`silent` : blame.port === port) &&
+      blame.hosts.includes(to),
+  );
+  const word = judged === undefined ? (found?.word ?? seen) : VERIFY_REASONS[judged.code];
+  if (word !== undefined) return { state: 'failed', word };
+  if (dial !== undefined) return { state: 'ok', word: '' };
+  // Not dialled, but both certificates are valid and every connection to that port succeeded.
+  const others = links.flatMap((link) => (link.to === to && link.dial ? link.dial : []));
+  if (others.length > 0 && others.every(hasReachedTls) && own.length > 1) return { state: 'ok', word: '' };
+  // Hosts are not asked to dial themselves.
+  return from === to ? { state: 'self', word: '' } : { state: 'unchecked', word: t`not checked` };
+}
+
+/** Returns why a connection failed; undefined if this client got as far as it can. */
+function describeFailure(
+  { stage, code = '', alert, plain, chain, url, httpStatus }: DialEvidence,
+  port: Matrix['port'],
+): string | undefined {
+  if (stage === 'dns') return t`no such name`;
+  if (stage === 'tcp') return describeTcpFailure(code);
+  if (stage === 'ok') return undefined;
+  if (stage === 'plain' || (plain === 'http' && url.startsWith('https:')))
+    return plain === 'http' ? t`plain http` : t`no TLS`;
+  if (plain === 'tls' && url.startsWith('http:')) return t`TLS there`;
+  // Only members have a peer certificate, so rejecting this client is correct.
+  if (port === 'peer' && chain.length > 0) return undefined;
+  if (stage === 'http') return httpStatus === undefined || httpStatus < 400 ? undefined : `http ${httpStatus}`;
+  if (alert !== undefined) return getAlert(alert)?.reason ?? t`alert ${alert}`;
+  if (/SELF_SIGNED|UNABLE_TO|UNTRUSTED|INVALID_CA/.test(code)) return t`CA`;
+  if (/ALTNAME/.test(code)) return t`name`;
+  if (/VERSION|UNSUPPORTED_PROTOCOL/.test(code)) return t`protocol`;
+  return plain === 'silent' || code === 'ETIMEDOUT' ? t`silent` : t`no TLS`;
+}
+
+const describeTcpFailure = (code: string): string =>
+  /ECONNREFUSED|refused/i.test(code)
+    ? t`refused`
+    : /UNREACH|unreachable/i.test(code)
+      ? t`no route`
+      : /prohibited/i.test(code)
+        ? t`not allowed`
+        : t`no answer`;
+
+const VERIFY_REASONS: Record<VerifyCode, string> = {
+  malformed: t`file`,
+  'unhandled-critical-extension': t`extension`,
+  expired: t`expired`,
+  'not-yet-valid': t`not yet valid`,
+  'ca-expired': t`CA expired`,
+  'ca-not-yet-valid': t`not yet valid`,
+  'no-san': t`name`,
+  'name-mismatch': t`name`,
+  'unknown-authority': t`CA`,
+  'issuer-not-ca': t`CA`,
+  'issuer-key-usage': t`CA`,
+  'bad-signature': t`CA`,
+  'weak-signature': t`signature`,
+  'path-length': t`CA`,
+  'too-many-checks': t`CA`,
+  'incompatible-usage': t`usage`,
+  'name-constraint': t`CA`,
+};
+
+const FAMILY_REASONS: Partial<Record<Family, string>> = {
+  name: t`name`,
+  trust: t`CA`,
+  dates: t`expired`,
+  usage: t`usage`,
+  file: t`file`,
+  protocol: t`protocol`,
+  membership: t`membership`,
+};
+
+function describeCause(id: string, family: Family): string | undefined {
+  if (/not-yet|clock/.test(id)) return t`not yet valid`;
+  if (/http/.test(id)) return t`plain http`;
+  return FAMILY_REASONS[family];
+}
+
+const guessPort = (words: string): Matrix['port'] | undefined =>
+  /\bpeer/.test(words) ? 'peer' : /\b(?:server|client)/.test(words) ? 'client' : undefined;
+
+export const countFailures = (matrices: readonly Matrix[]): number =>
+  matrices.reduce((sum, { cells }) => sum + cells.flat().filter(({ state }) => state === 'failed').length, 0);

@@ -1,0 +1,62 @@
+/** Report sections for a client that was tested with its own settings. */
+import { formatCount, formatSome } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import type { ClientSummary, Finding } from '../types.ts';
+import { head, type ReportSection, text, verbatim } from './sections.ts';
+
+const formatFile = ({ host, file }: { host?: string; file?: string }): string =>
+  [host, file].filter((each) => each !== undefined).join(':');
+
+/** "db1:/etc/patroni/config.yml, line 14:  cacert: /etc/ssl/old-ca.pem" */
+export function reportSource(source: NonNullable<Finding['source']>, label?: string): ReportSection[] {
+  const line = source.line === undefined ? '' : t`line ${source.line}`;
+  const place = [formatFile(source), line].filter((each) => each !== '').join(', ');
+  const parts = [place, source.text ?? ''].filter((each) => each !== '');
+  return parts.length === 0 ? [] : [verbatim(parts.join(':  '), label)];
+}
+
+const listChecks = ({ checks }: ClientSummary, state: ClientSummary['checks'][number]['state']): string[] =>
+  checks.filter((check) => check.state === state).map(({ title }) => title);
+
+export const reportAssumptions = ({ assumptions }: ClientSummary): ReportSection[] =>
+  assumptions.map((each) => text(each));
+
+/** @param hasGaps a check that applies could not run, so the settings may still be wrong */
+export function reportWorkingClient(client: ClientSummary, hasGaps: boolean): ReportSection[] {
+  const { name, host, endpoints } = client;
+  const passed = formatCount(listChecks(client, 'passed').length, 'check');
+  const targets = formatSome(endpoints);
+  return [
+    hasGaps
+      ? head('unknown', t`No fault found in ${name}’s settings, but they were not fully tested.`)
+      : head('ok', t`${name}’s settings work: ${passed} passed.`),
+    text(host === undefined ? t`Tested ${targets} from this computer.` : t`Tested ${targets} from ${host}.`),
+  ];
+}
+
+/** The checks that could not run: counted, and then named. */
+export function listCheckForms(client: ClientSummary): ReportSection[][] {
+  const skipped = listChecks(client, 'skipped');
+  if (skipped.length === 0) return [];
+  return [formatCount(skipped.length, 'check'), skipped.join(', ')].map((which) => [text(t`Skipped: ${which}.`)]);
+}
+
+const CHECK_MARKS = { passed: '✓', failed: '✗', skipped: '·' };
+
+export function reportClientDetails(client: ClientSummary): ReportSection[][] {
+  const file = formatFile(client);
+  return [
+    [
+      head('note', file === '' ? t`${client.name}’s settings` : t`${client.name}’s settings in ${file}`),
+      ...client.settings.map(({ name, value, line }) => text(`${name}: ${value}`, t`line ${line}`)),
+      ...reportAssumptions(client),
+    ],
+    [
+      head('note', t`Checks, in order`),
+      ...client.checks.map(({ title, state }) => ({
+        ...text(state === 'skipped' ? t`${title} (skipped)` : title, undefined, state === 'skipped'),
+        item: CHECK_MARKS[state],
+      })),
+    ],
+  ];
+}

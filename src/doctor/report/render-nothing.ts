@@ -1,0 +1,39 @@
+/** The heading of a report without a finding. */
+import { t } from '../../base/language.ts';
+import { showsHealth } from '../context/all-clear.ts';
+import { reportWorkingClient } from './render-client.ts';
+import { head, type ReportInput, type ReportSection } from './sections.ts';
+
+/** States how much was checked: a clean result from three lines means little. */
+export function reportNothingFound({ evidence, diagnosis }: ReportInput): ReportSection[] {
+  if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client, diagnosis.gaps.length > 0);
+  if (evidence.door === 'lines') {
+    const count = evidence.lines.reduce((sum, each) => sum + each.count, 0);
+    const rest = diagnosis.harmless.length > 0 ? t`, apart from harmless messages` : '';
+    if (count === 0) return [head('unknown', t`The log is empty.`)];
+    const read = count === 1 ? t`this line` : t`these ${count} lines`;
+    const isWell =
+      evidence.told === undefined &&
+      (showsHealth(evidence) || diagnosis.harmless.length > 0 || diagnosis.past !== undefined);
+    return [
+      isWell
+        ? head('ok', t`No fault found in ${read}${rest}.`)
+        : head(
+            'unknown',
+            showsHealth(evidence)
+              ? t`No known fault in ${read}${rest}, but signs that etcd works. They show no more than that.`
+              : t`No known fault in ${read}${rest}. They do not show that etcd works, either.`,
+          ),
+    ];
+  }
+  const well = evidence.dials.filter(({ stage }) => stage === 'ok').length;
+  const connections = well === 1 ? t`1 connection succeeded` : t`${well} connections succeeded`;
+  return [
+    head(
+      well === 0 ? 'unknown' : 'ok',
+      well === 0
+        ? t`No cause found, and no connection succeeded.`
+        : t`No fault found: ${connections}, and certificates and names match.`,
+    ),
+  ];
+}

@@ -1,0 +1,242 @@
+/** The default answer: what is wrong, where, the deciding fact, and one fix or one next step. */
+import { formatSome } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { NOT_SHOWN } from '../context/all-clear.ts';
+import { describeProcedure } from '../fix/procedures.ts';
+import type { Finding } from '../types.ts';
+import { countSectionLines, fitSections, listBeginnings } from './fit-sections.ts';
+import { CHECK_CLIENT, explainNextStep, isFoundClient } from './next-step.ts';
+import { isComplete } from './placeholders.ts';
+import { looksOnly } from './read-only.ts';
+import { listCheckForms, reportAssumptions, reportSource } from './render-client.ts';
+import { reportCommand, reportFileChange } from './render-fix.ts';
+import { reportNothingFound } from './render-nothing.ts';
+import { BLANK, command, head, more, quoted, type ReportInput, type ReportSection, text } from './sections.ts';
+import { ASK_FOR_TARGET } from './suggest-commands.ts';
+
+const MAX_CANDIDATES = 3;
+/** A longer fact gives way to the fix. */
+const FACT_LINES = 4;
+const SHORT_PASTE = 3;
+
+export function buildShortAnswer(input: ReportInput): ReportSection[] {
+  const { findings, unknown } = input.diagnosis;
+  const [first, second] = findings.filter(({ id }) => id !== NOT_SHOWN);
+  if (first !== undefined && first.certainty !== 'possible') return answerCause(first, input);
+  // What a program itself says to do is worth more than a guess.
+  if (first !== undefined && unknown.advice === undefined)
+    return second === undefined ? answerCause(first, input) : answerCandidates(input);
+  return findings.length + unknown.lines.length > 0 ? answerUnknown(input) : answerNothingFound(input);
+}
+
+function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
+  const { certainty, source, evidence } = finding;
+  const { findings, client } = input.diagnosis;
+  const others = findings.filter((each) => each !== finding && each.certainty !== 'possible' && !each.under);
+  const facts = listFactForms(evidence[0]).map((each) => [quoted(each)]);
+  const { least, exact, partial, whole, look } = listFixForms(finding, input.fixCommand);
+  // The doctor without a target is no check of this finding.
+  const isConfirmable = certainty === 'possible' || (certainty === 'likely' && input.next?.[0] !== ASK_FOR_TARGET);
+  const next = isConfirmable ? reportNextStep(input, finding) : [];
+  // An inspection has just read the certificates itself.
+  const looks = look.filter((each) => input.evidence.door === 'lines' || !each.startsWith('openssl '));
+  // The user has just read a short paste, so the fix matters more than a quote from it.
+  const factLines = input.evidence.door === 'lines' && input.evidence.lines.length <= SHORT_PASTE ? 1 : FACT_LINES;
+  const briefFacts = facts.filter((fact) => countSectionLines(fact) <= factLines).map((fact) => ({ fact }));
+  const isOpen = certainty === 'possible' && next.length > 0;
+  const count = others.length === 1 ? t`1 more finding` : t`${others.length} more findings`;
+  const footer = (rest: string) => [more(others.length === 0 ? rest : t`${count}. ${rest}`)];
+  const wholeFix = { fix: whole.sections, more: footer(whole.rest) };
+  return fitSections(
+    {
+      title: [reportTitle(finding)],
+      source: source === undefined ? [] : reportSource(source),
+      fact: [],
+      assumptions: client === undefined ? [] : reportAssumptions(client),
+      gap: [],
+      blank: [],
+      fix: isOpen ? [] : least.sections,
+      next: isOpen ? next : [],
+      others: [],
+      more: footer(least.rest),
+    },
+    [
+      ...briefFacts,
+      isOpen && exact === undefined && { fix: least.sections },
+      ...partial.map((fix) => ({ fix })),
+      ...facts.map((fact) => ({ fact })),
+      others[0] && { others: [text(t`Also: ${formatTitle(others[0])}`)] },
+      wholeFix,
+      !isOpen && { next: looks.slice(0, 1).map((each) => ({ ...command(each), item: t`Inspect:` })) },
+      next.length > 0 && { next },
+      { gap: reportGaps(input) },
+      { blank: [BLANK] },
+    ],
+    // A client's exact fix and its reason matter more than the last line.
+    [exact && { fix: exact, more: [] }, briefFacts[0], exact && { fix: exact, more: footer(t`Details`) }],
+  );
+}
+
+/** Remarks in parentheses, such as fingerprints, go first. One that names a file says where the fault is. */
+const listFactForms = (fact: string | undefined): string[] =>
+  fact === undefined ? [] : [...listBeginnings(fact.replace(/ \([^()/]*\)|（[^（）/]*）/g, '')), fact];
+
+function formatTitle({ title, hosts, source }: Finding): string {
+  const unnamed = source === undefined ? hosts.filter((host) => host !== '' && !title.includes(host)) : [];
+  return unnamed.length === 0 ? title : `${formatSome(unnamed)}: ${title}`;
+}
+
+const reportTitle = (finding: Finding): ReportSection =>
+  head(
+    finding.certainty === 'possible' ? 'unknown' : 'bad',
+    formatTitle(finding),
+    finding.certainty === 'proved' ? undefined : finding.certainty,
+  );
+
+interface FixForm {
+  sections: ReportSection[];
+  /** What the full report adds to it. */
+  rest: string;
+}
+
+interface FixForms {
+  least: FixForm;
+  /** A client's commands and edits in their most compact form. They are of no use in part. */
+  exact?: ReportSection[];
+  /** Growing parts of the first step. */
+  partial: ReportSection[][];
+  whole: FixForm;
+  /** Commands that only look, of a fix without other commands. */
+  look: string[];
+}
+
+/** Commands that change something appear only with all the words around them, and all together. */
+function listFixForms(finding: Finding, fixCommand: string | undefined): FixForms {
+  const { words, commands } = finding.fix;
+  const say = (...steps: string[]) => (steps.length === 0 ? [] : [text(t`Fix: ${steps.join(' ')}`)]);
+  const approach = describeProcedure(finding);
+  const beginnings = approach === undefined ? words.slice(0, 1).flatMap(listBeginnings) : [approach];
+  const first = say(...beginnings.slice(0, 1));
+  const rest = approach === undefined ? t`All steps` : t`Read all steps before you start`;
+  if (fixCommand !== undefined) {
+    const run = { ...command(fixCommand), item: t`Or let the wizard do it:` };
+    const sections = [{ ...run, item: t`Fix:` }];
+    const partial = beginnings.map((each) => [...say(each), run]);
+    return { least: { sections, rest }, partial, whole: { sections: partial.at(-1) ?? sections, rest }, look: [] };
+  }
+  const changes = commands.filter((each) => !looksOnly(each));
+  // In a procedure the checks between the changes are steps, too; only the full report tells them apart.
+  const isSeparable = approach === undefined || changes.length === 0 || changes.length === commands.length;
+  const isNeeded = approach !== undefined || words.length === 0 || finding.source !== undefined;
+  const shown = isNeeded || changes.every(isComplete) ? changes : [];
+  const all = [...say(...words), ...shown.map((each) => reportCommand(each))];
+  const looks = changes.length === 0 && approach === undefined ? commands.filter(isComplete) : [];
+  if (finding.source !== undefined || words.length === 0) {
+    const exact = (isCompact: boolean) => [...all, ...reportFileChange(finding.fix, { isCompact })];
+    const whole = { sections: exact(false), rest: t`Details` };
+    return { least: { sections: first, rest }, exact: exact(true), partial: [], whole, look: looks };
+  }
+  const least = { sections: first, rest };
+  return {
+    least,
+    partial: beginnings.slice(1).map((each) => say(each)),
+    whole: isSeparable ? { sections: all, rest: shown === changes ? t`Details` : rest } : least,
+    look: looks,
+  };
+}
+
+/** Without a command of this program, the check that the catalogue has for the finding. */
+function reportNextStep({ next: [first] = [] }: ReportInput, finding?: Finding): ReportSection[] {
+  if (first !== undefined && !first.startsWith('etcd-wizard adopt '))
+    return [text(explainNextStep(first, finding?.certainty)), command(first)];
+  const check = finding?.certainty === 'possible' ? finding.decide?.[0] : undefined;
+  return check === undefined ? [] : [text(t`Next: ${check.replaceAll('HOST', '<host>')}`)];
+}
+
+function reportGaps({ diagnosis: { gaps } }: ReportInput): ReportSection[] {
+  const [first] = gaps;
+  if (first === undefined) return [];
+  return [text(gaps.length === 1 ? t`Not checked: ${first}` : t`Not checked (1 of ${gaps.length}): ${first}`)];
+}
+
+/** For an answer that has no room for the gaps themselves. */
+const countGaps = ({ diagnosis: { gaps } }: ReportInput): ReportSection[] =>
+  gaps.length === 0 ? [] : [text(t`Some checks could not run.`)];
+
+function answerCandidates(input: ReportInput): ReportSection[] {
+  const { findings } = input.diagnosis;
+  const list = (count: number) => ({
+    causes: findings.slice(0, count).map((each, index) => ({ ...text(each.title), item: `${index + 1}.` })),
+    more: [more(findings.length > count ? t`All ${findings.length} causes and their fixes` : t`Fixes and details`)],
+  });
+  const { causes, more: footer } = list(2);
+  return fitSections(
+    {
+      title: [head('unknown', t`Several causes are possible, most likely:`)],
+      causes,
+      gap: [],
+      blank: [],
+      next: reportNextStep(input, findings[0]),
+      more: footer,
+    },
+    [{ gap: countGaps(input) }, list(MAX_CANDIDATES), { gap: reportGaps(input) }, { blank: [BLANK] }],
+  );
+}
+
+function answerUnknown(input: ReportInput): ReportSection[] {
+  const { findings, unknown } = input.diagnosis;
+  const [line] = unknown.lines;
+  const known =
+    unknown.advice === undefined
+      ? t`The doctor does not know this error.`
+      : t`The doctor does not know this error, but it says what to do:`;
+  const collect = unknown.gather[0] ?? findings[0]?.fix.words[0];
+  return fitSections(
+    {
+      title: [head('unknown', line === undefined ? (findings[0]?.title ?? known) : known)],
+      line: [],
+      gap: countGaps(input),
+      blank: [],
+      next: reportNextStep({ ...input, next: input.next?.length ? input.next : [CHECK_CLIENT] }),
+      collect: [],
+      more: [more(t`Details, and what to collect`)],
+    },
+    [
+      line !== undefined && { line: [quoted(line)] },
+      { gap: reportGaps(input) },
+      collect !== undefined && { collect: [text(line === undefined ? collect : t`Collect: ${collect}`)] },
+      { blank: [BLANK] },
+    ],
+  );
+}
+
+function answerNothingFound(input: ReportInput): ReportSection[] {
+  const { harmless, past = [], client } = input.diagnosis;
+  const [calm] = input.evidence.door === 'lines' ? harmless : [];
+  const [step = client === undefined ? CHECK_CLIENT : undefined] = input.next ?? [];
+  const clients = (input.next ?? [])
+    .slice(1)
+    .filter(isFoundClient)
+    .map((each) => command(each));
+  return fitSections(
+    {
+      title: reportNothingFound(input),
+      checks: [],
+      assumptions: client === undefined ? [] : reportAssumptions(client),
+      note: [],
+      gap: countGaps(input),
+      blank: [],
+      next: step === undefined ? [] : [text(explainNextStep(step, 'clear')), command(step)],
+      clients: [],
+      more: [more(t`Details`)],
+    },
+    [
+      ...clients.map((_, index) => ({ clients: clients.slice(0, index + 1) })),
+      { gap: reportGaps(input) },
+      ...(client === undefined ? [] : listCheckForms(client).map((checks) => ({ checks }))),
+      past[0] !== undefined && { note: [text(t`No longer so: ${past[0]}`)] },
+      calm && { note: [text(t`Usually harmless: ${calm.title}.`)] },
+      { blank: [BLANK] },
+    ],
+  );
+}

@@ -1,0 +1,214 @@
+/** Turns a diagnosis into report sections. Front ends add widths, symbols and colours. */
+import { clean } from '../../base/clean.ts';
+import { t } from '../../base/language.ts';
+import { nameProgram } from '../../base/program-name.ts';
+import { unique } from '../../base/unique.ts';
+import { formatChange } from '../changes/explain.ts';
+import { NOT_SHOWN } from '../context/all-clear.ts';
+import { observeLines } from '../engine/patterns.ts';
+import { formatTime } from '../queries.ts';
+import type { Catalogue, Diagnosis, Finding } from '../types.ts';
+import { explainNextStep } from './next-step.ts';
+import { reportClientDetails, reportSource } from './render-client.ts';
+import { reportFix } from './render-fix.ts';
+import { reportNothingFound } from './render-nothing.ts';
+import { buildShortAnswer } from './render-short.ts';
+import {
+  command,
+  head,
+  joinSections,
+  link,
+  type ReportInput,
+  type ReportSection,
+  type TextSection,
+  text,
+} from './sections.ts';
+
+export function buildReportSections(input: ReportInput): ReportSection[] {
+  return (input.full ? buildFullReport(input) : buildShortAnswer(input)).map((section) => {
+    if (section.kind === 'blank' || section.kind === 'more' || section.kind === 'code') return translateLabel(section);
+    const isQuoted = section.kind === 'text' && (section.isQuoted || QUOTED.has(section.label ?? ''));
+    const named = isQuoted ? section : { ...section, text: nameProgram(section.text, input.environment) };
+    if (named.kind === 'head') return named.word === undefined ? named : { ...named, word: translate(named.word) };
+    return translateLabel(named);
+  });
+}
+
+const translateLabel = (section: ReportSection): ReportSection =>
+  'label' in section && section.label !== undefined ? { ...section, label: translate(section.label) } : section;
+
+/**
+ * Order: findings, possible causes, next commands, unknown lines, what is over, gaps, harmless messages. Within each, what to do comes before
+ * the evidence and its explanation.
+ */
+function buildFullReport(input: ReportInput): ReportSection[] {
+  const { diagnosis, next = [] } = input;
+  const sure = diagnosis.findings.filter(({ certainty }) => certainty !== 'possible');
+  // Possible causes begin with the next step.
+  const more = sure.length === 0 && diagnosis.findings.length > 0 ? [] : reportNextCommands(diagnosis, next);
+  const unknown = reportUnknownLines(diagnosis);
+  // A guess comes after what a program itself says to do, and after lines whose cause nobody knows.
+  const isOpen = diagnosis.findings.every(({ id }) => id === NOT_SHOWN);
+  const isFirst = sure.length === 0 && (isOpen || diagnosis.unknown.advice !== undefined);
+  return joinSections([
+    ...(isEmpty(diagnosis) ? [reportNothingFound(input)] : []),
+    ...(isFirst ? [unknown] : []),
+    ...sure.map((finding) => reportFinding(finding, input.catalogue)),
+    reportPossibleCauses(input, sure.length > 0),
+    more,
+    ...(diagnosis.client === undefined ? [] : reportClientDetails(diagnosis.client)),
+    ...(isFirst ? [] : [unknown]),
+    reportPast(diagnosis),
+    reportChanges(diagnosis),
+    diagnosis.gaps.length === 0 ? [] : [head('note', t`Not checked`), ...diagnosis.gaps.map((gap) => text(gap))],
+    diagnosis.harmless.flatMap((finding, index) => reportHarmless(finding, index, input, isOpen)),
+  ]);
+}
+
+/** Labels and certainties, which are compared in English. */
+const WORDS: Readonly<Record<string, string>> = {
+  certain: t`certain`,
+  change: t`change`,
+  consequence: t`consequence`,
+  'could be': t`could be`,
+  evidence: t`evidence`,
+  'find out': t`find out`,
+  fix: t`fix`,
+  gather: t`gather`,
+  inspect: t`inspect`,
+  likely: t`likely`,
+  line: t`line`,
+  possible: t`possible`,
+  proved: t`proved`,
+  search: t`search`,
+  where: t`where`,
+  why: t`why`,
+};
+const translate = (word: string): string => WORDS[word] ?? word;
+
+/** Labels of texts that are quoted from the evidence. */
+const QUOTED: ReadonlySet<string> = new Set(['evidence', 'line', 'where']);
+
+const isEmpty = ({ findings, unknown }: Diagnosis): boolean => findings.length === 0 && unknown.lines.length === 0;
+
+function reportFinding(finding: Finding, catalogue: Catalogue): ReportSection[] {
+  const follows = finding.under !== undefined;
+  const { source } = finding;
+  const where = formatHosts(finding.hosts.filter((host) => source === undefined || host !== ''));
+  return [
+    head(follows ? 'warn' : 'bad', finding.title, follows ? 'consequence' : finding.certainty),
+    ...(where === '' ? [] : [text(where, 'where')]),
+    ...(source === undefined ? [] : reportSource(source, 'where')),
+    ...reportFix(finding.fix),
+    ...finding.evidence.map((each) => text(each, 'evidence')),
+    text(finding.explanation, 'why'),
+    ...(finding.certainty === 'likely' ? reportLookalikes(finding, catalogue) : []),
+  ];
+}
+
+const formatHosts = (hosts: readonly string[]): string =>
+  hosts.map((host) => (host === '' ? t`the client` : host)).join(', ');
+
+function reportLookalikes({ id }: Finding, { causes }: Catalogue): TextSection[] {
+  const known = Object.entries(causes.find((cause) => cause.id === id)?.confusedWith ?? {});
+  return known.map(([other, difference]) => {
+    const title = causes.find((cause) => cause.id === other)?.title ?? other;
+    return text(t`${title}: ${difference.charAt(0).toLowerCase()}${difference.slice(1)}`, t`or else`, true);
+  });
+}
+
+/**
+ * Several causes share an error: reports the next step, the candidates, and what is certain.
+ * @param isBeside something more certain was found, and the next step stands below it
+ */
+function reportPossibleCauses(
+  { diagnosis, evidence, catalogue, next = [] }: ReportInput,
+  isBeside: boolean,
+): ReportSection[] {
+  const possible = diagnosis.findings.filter(({ certainty }) => certainty === 'possible');
+  if (possible.length === 0) return [];
+  const ids = new Set(possible.map(({ id }) => id));
+  const told = unique(possible.flatMap((finding) => finding.evidence));
+  // Lines about what is over are no evidence.
+  const observed = observeLines(catalogue.symptoms, evidence.lines).filter((each) =>
+    each.evidence.some((line) => told.includes(clean(line))),
+  );
+  const seen = new Set(observed.map(({ id }) => id));
+  const shown = catalogue.symptoms.filter(
+    ({ id, candidates }) => seen.has(id) && candidates.some((each) => ids.has(each)),
+  );
+  const telling = shown.filter(({ isVague }) => isVague !== true);
+  const means = (telling.length > 0 ? telling : shown).map((symptom) => symptom.meaning);
+  const decide = unique(possible.flatMap((finding) => finding.decide ?? []));
+  const [only] = possible.length === 1 ? possible : [];
+  return [
+    only?.id === NOT_SHOWN
+      ? head('unknown', only.title)
+      : head('unknown', only?.title ?? (isBeside ? t`Also possible` : t`Several causes are possible`), 'possible'),
+    // Deciding evidence is quicker than trying each cause.
+    ...(isBeside ? [] : next.flatMap((each) => [text(explainNextStep(each), 'find out'), command(each, 'find out')])),
+    ...decide.map((each) => text(each.replaceAll('HOST', '<host>'), 'find out')),
+    ...(only === undefined
+      ? possible.flatMap((finding, index) => [
+          { ...text(`${finding.title}.`, 'could be'), item: `${index + 1}.` },
+          ...reportFix(finding.fix),
+          text(finding.explanation, 'why', true),
+        ])
+      : reportFix(only.fix)),
+    ...told.map((each) => text(each, 'evidence')),
+    ...means.map((each) => text(each, 'certain')),
+    ...(only === undefined ? [] : [text(only.explanation, 'why')]),
+  ];
+}
+
+/** Those that no finding has as its evidence. */
+function reportChanges({ sinceHealthy, findings }: Diagnosis): ReportSection[] {
+  const told = new Set(findings.flatMap(({ evidence }) => evidence));
+  const changes = sinceHealthy?.changes.map(formatChange).filter((each) => !told.has(each)) ?? [];
+  if (sinceHealthy === undefined || changes.length === 0) return [];
+  return [
+    head('note', t`Worked at ${formatTime(sinceHealthy.at)}; changed since then`),
+    ...changes.map((each) => text(each)),
+  ];
+}
+
+const reportNextCommands = (diagnosis: Diagnosis, next: readonly string[]): ReportSection[] =>
+  next.flatMap((each) => [
+    head('note', explainNextStep(each, isEmpty(diagnosis) ? 'clear' : diagnosis.findings[0]?.certainty)),
+    command(each),
+  ]);
+
+/** Reported above in the text, and contradicted by what it shows further down. */
+const reportPast = ({ past = [] }: Diagnosis): ReportSection[] =>
+  past.length === 0 ? [] : [head('ok', t`No longer so`), ...past.map((each) => text(each))];
+
+/** @param isOpen a user writes of trouble that nothing explains */
+function reportHarmless(finding: Finding, index: number, { evidence }: ReportInput, isOpen: boolean): ReportSection[] {
+  const [first] = finding.evidence;
+  const isAsked = isOpen && evidence.told !== undefined;
+  return [
+    ...(index === 0 ? [isAsked ? head('note', t`Usually harmless`) : head('ok', t`Harmless: nothing to fix`)] : []),
+    text(`${finding.title}.`, undefined),
+    ...finding.fix.words.filter((each) => !each.startsWith('Nothing')).map((each) => text(each)),
+    ...(first === undefined ? [] : [text(first, undefined, true)]),
+    text(finding.explanation),
+  ];
+}
+
+function reportUnknownLines({ unknown: { lines, gather, advice, search = [] } }: Diagnosis): ReportSection[] {
+  const others = t`Search GitHub’s issues for these words: others met them, and often wrote what helped.`;
+  if (lines.length === 0) return search.length === 0 ? [] : [head('note', others), ...search.map((each) => link(each))];
+  return [
+    head(
+      'unknown',
+      advice !== undefined
+        ? t`Not known here, but it says itself what to do`
+        : lines.length === 1
+          ? t`Unknown line`
+          : t`Unknown lines`,
+    ),
+    ...lines.map((each) => text(each, 'line')),
+    ...(search.length > 0 ? [text(others, 'search'), ...search.map((each) => link(each, 'search'))] : []),
+    ...gather.map((each) => text(each, 'gather')),
+  ];
+}

@@ -1,0 +1,75 @@
+/** What a report consists of. Front ends add widths, symbols and colours. */
+
+import type { Evidence } from '../evidence.ts';
+import type { Catalogue, Diagnosis } from '../types.ts';
+
+export interface ReportInput {
+  diagnosis: Diagnosis;
+  evidence: Pick<Evidence, 'door' | 'lines' | 'dials' | 'members' | 'told'>;
+  catalogue: Catalogue;
+  /** All findings, steps, evidence and explanations, in place of the short answer. */
+  full: boolean;
+  /** Commands that gather more evidence, best first. */
+  next?: readonly string[];
+  /** The command that fixes the first finding automatically. */
+  fixCommand?: string | undefined;
+  /** Tells how this program's commands are typed here. */
+  environment: NodeJS.ProcessEnv;
+}
+
+export type ReportSection =
+  /** Heading. `word` at its end: the certainty. */
+  | { kind: 'head'; mark: 'bad' | 'warn' | 'unknown' | 'ok' | 'note'; text: string; word?: string }
+  /** Wrapped text. Sections with the same label are grouped under it. */
+  | { kind: 'text'; label?: string; text: string; item?: string; quiet?: boolean; isQuoted?: true; isOneLine?: true }
+  /** Never wrapped, so that it can be copied. `item` stands before it. */
+  | { kind: 'command'; label?: string; text: string; item?: string }
+  /** Lines for a file: never wrapped, and without a margin, so that their indentation is exact. */
+  | { kind: 'code'; label?: string; text: string }
+  /** Shown whole, to be opened; where it is too wide its words, to be typed. */
+  | { kind: 'link'; label?: string; text: string; url: string }
+  /** What the full report adds. Front ends say how to get it. */
+  | { kind: 'more'; text: string }
+  | { kind: 'blank' };
+
+export type TextSection = Extract<ReportSection, { kind: 'text' }>;
+
+export const head = (
+  mark: Extract<ReportSection, { kind: 'head' }>['mark'],
+  words: string,
+  word?: string,
+): ReportSection => ({ kind: 'head', mark, text: words, ...(word !== undefined && { word }) });
+export const text = (words: string, label?: string, quiet = false): TextSection => ({
+  kind: 'text',
+  ...(label !== undefined && { label }),
+  text: words,
+  ...(quiet && { quiet }),
+});
+/** Text from a host or a paste, which is shown as it is. */
+export const quoted = (words: string): TextSection => ({ ...text(words), isQuoted: true });
+/** Names a setting or a path, which a line break would spoil. Like a command, it counts as one line. */
+export const verbatim = (words: string, label?: string): TextSection => ({
+  ...text(words, label),
+  isQuoted: true,
+  isOneLine: true,
+});
+export const more = (words: string): ReportSection => ({ kind: 'more', text: words });
+export const BLANK: ReportSection = { kind: 'blank' };
+export const command = (words: string, label?: string): Extract<ReportSection, { kind: 'command' }> => ({
+  kind: 'command',
+  ...(label !== undefined && { label }),
+  text: words,
+});
+export const code = (words: string, label?: string): ReportSection => ({
+  kind: 'code',
+  ...(label !== undefined && { label }),
+  text: words,
+});
+export const link = (url: string, label?: string): ReportSection => ({
+  kind: 'link',
+  ...(label !== undefined && { label }),
+  text: new URL(url).searchParams.get('q') ?? url,
+  url,
+});
+export const joinSections = (parts: readonly ReportSection[][]): ReportSection[] =>
+  parts.filter((part) => part.length > 0).flatMap((part, index) => (index === 0 ? part : [BLANK, ...part]));
