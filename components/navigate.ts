@@ -1,4 +1,4 @@
-/** Where a choice or the end of a run leads in the app. Decided without drawing anything; app.tsx opens it. */
+/** Where a choice or the end of a run leads in the app. Pure functions; routes/ opens the destination. */
 import { t } from '../src/base/language.ts';
 import type { WizardDraft } from '../src/wizard/types.ts';
 import type { ClusterAction, HomeAction } from './actions.ts';
@@ -9,7 +9,7 @@ import type { ExitReport, PracticeFault, RunResult, StartAt } from './services.t
 export type Destination =
   /** The cluster page that led here, otherwise the home screen. */
   | { to: 'back'; message?: string | undefined }
-  | { to: 'home'; message?: string }
+  | { to: 'home'; message?: string | undefined }
   | { to: 'page'; page: OpenPage }
   | { to: 'health'; name: string; leaveAfter?: boolean }
   | { to: 'run'; name: string; options?: RunOptions }

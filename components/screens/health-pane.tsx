@@ -8,6 +8,7 @@ import { type ClusterAction, MAIN_ACTIONS, UPGRADE_KEY } from '../actions.ts';
 import { Frame } from '../frame.tsx';
 import { type Binding, useBindings } from '../keys.tsx';
 import { BLANK, paragraph, type Rows } from '../lines.ts';
+import { useLatest } from '../use-latest.ts';
 import { useSelect } from '../widgets/select.ts';
 import {
   type HealthView,
@@ -28,7 +29,7 @@ const NARROW = 72;
 export interface HealthPaneProps {
   source: HealthSource;
   message?: string | undefined;
-  /** Whose details are open at first. */
+  /** Index of the member whose details are open at first. */
   member?: number | undefined;
   /** Polling interval in milliseconds. */
   interval: number;
@@ -51,18 +52,11 @@ export interface HealthPaneProps {
 
 export function HealthPane(props: HealthPaneProps): ReactNode {
   const { source, interval, onQuit, isLast = true, onHome, onDiagnose, onAction, isFaultRevealed, onReveal } = props;
-
   const { columns } = useWindowSize();
-  const [every, setEvery] = useState(interval);
-  const [paused, setPaused] = useState(false);
   const [open, setOpen] = useState(props.member !== undefined);
-  const [isFinal, setFinal] = useState(false);
-  // The last frame may stay in the terminal, so it is drawn without keys first.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once
-  useEffect(() => {
-    if (isFinal) onQuit();
-  }, [isFinal]);
-  const { health, history, refresh } = useHealth(source, every, paused);
+  const [isFinal, quit] = useFinalFrame(onQuit);
+  const polling = useHealth(source, interval);
+  const { health, history, paused } = polling;
   const members = health?.members ?? [];
   const [chosen, choose] = useSelect({
     count: members.length,
@@ -99,26 +93,8 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     source.tried?.fault !== undefined &&
       !isFaultRevealed &&
       onReveal !== undefined && { keys: ['t'], hint: t`reveal`, help: t`show the injected fault`, run: onReveal },
-    {
-      keys: [' '],
-      hint: onAction === undefined || paused ? (paused ? t`resume` : t`pause`) : undefined,
-      help: t`stop refreshing, or resume`,
-      run: () => setPaused(!paused),
-    },
-    {
-      keys: ['r'],
-      hint: onAction === undefined ? t`refresh` : undefined,
-      help: t`update now, even while paused`,
-      run: refresh,
-    },
-    {
-      keys: ['+', '='],
-      label: `+ –`,
-      hint: onAction === undefined ? t`every ${every / 1000} s` : undefined,
-      help: t`update less or more often (1 s to 60 s)`,
-      run: () => setEvery(INTERVALS.find((each) => each > every) ?? every),
-    },
-    { keys: ['-', '_', '−'], run: () => setEvery(INTERVALS.findLast((each) => each < every) ?? every) },
+    // The footer of a saved cluster needs its room for the actions.
+    buildPollingBindings(polling, onAction === undefined),
     onHome !== undefined &&
       !isOpen && {
         keys: ['escape'],
@@ -129,7 +105,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
     {
       keys: isOpen ? ['q'] : isLast ? ['q', 'escape'] : ['escape', 'q'],
       hint: isLast ? t`quit` : t`back`,
-      run: () => setFinal(true),
+      run: quit,
     },
   ]);
   const at = member?.sample.at;
@@ -174,7 +150,7 @@ export function HealthPane(props: HealthPaneProps): ReactNode {
 
 /**
  * The main actions come first in the footer. Health is this page, and the doctor has a key of its own.
- * @param hinted so many have a hint, which leaves room for the way to all others and back
+ * @param hinted how many get a hint; the footer needs room for "more" and "back"
  */
 function buildActionBindings(actions: readonly ClusterAction[], run: (id: string) => void, hinted: number): Binding[] {
   const toBinding = (id: string, hint?: string): Binding[] => {
@@ -190,26 +166,63 @@ function buildActionBindings(actions: readonly ClusterAction[], run: (id: string
   ];
 }
 
+function buildPollingBindings(polling: ReturnType<typeof useHealth>, hasHints: boolean): Binding[] {
+  const { every, setEvery, paused, setPaused, refresh } = polling;
+  return [
+    {
+      keys: [' '],
+      hint: paused ? t`resume` : hasHints ? t`pause` : undefined,
+      help: t`stop refreshing, or resume`,
+      run: () => setPaused(!paused),
+    },
+    {
+      keys: ['r'],
+      hint: hasHints ? t`refresh` : undefined,
+      help: t`update now, even while paused`,
+      run: refresh,
+    },
+    {
+      keys: ['+', '='],
+      label: `+ –`,
+      hint: hasHints ? t`every ${every / 1000} s` : undefined,
+      help: t`update less or more often (1 s to 60 s)`,
+      run: () => setEvery(INTERVALS.find((each) => each > every) ?? every),
+    },
+    { keys: ['-', '_', '−'], run: () => setEvery(INTERVALS.findLast((each) => each < every) ?? every) },
+  ];
+}
+
+/** The last frame may stay in the terminal, so it is drawn without keys before `onQuit` is called. */
+function useFinalFrame(onQuit: () => void): [isFinal: boolean, quit: () => void] {
+  const [isFinal, setFinal] = useState(false);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs once
+  useEffect(() => {
+    if (isFinal) onQuit();
+  }, [isFinal]);
+  return [isFinal, () => setFinal(true)];
+}
+
 /** Polls at once and then at the interval. Waits for each sample, so that slow endpoints only reduce the rate. */
-function useHealth(source: HealthSource, every: number, paused: boolean) {
+function useHealth(source: HealthSource, interval: number) {
+  const [every, setEvery] = useState(interval);
+  const [paused, setPaused] = useState(false);
   const [health, setHealth] = useState<ClusterHealth>();
   const history = useRef(new Map<string, (number | undefined)[]>());
   const busy = useRef(false);
-  const current = useRef(source);
-  current.current = source;
+  const latestSource = useLatest(source);
   const refresh = useCallback(() => {
     if (busy.current) return;
     busy.current = true;
     void source.sample().then((seen) => {
       busy.current = false;
-      if (current.current !== source) return;
+      if (latestSource.current !== source) return;
       for (const member of seen.members) {
         const before = history.current.get(member.name) ?? [];
         history.current.set(member.name, [...before, member.sample.latencyMs].slice(-HISTORY));
       }
       setHealth(seen);
     });
-  }, [source]);
+  }, [source, latestSource]);
   useEffect(refresh, [refresh]);
   // Not a ticker: each of its ticks would draw the old state once more.
   useEffect(() => {
@@ -217,7 +230,7 @@ function useHealth(source: HealthSource, every: number, paused: boolean) {
     const timer = setInterval(refresh, every);
     return () => clearInterval(timer);
   }, [refresh, every, paused]);
-  return { health, history: history.current, refresh };
+  return { health, history: history.current, refresh, every, setEvery, paused, setPaused };
 }
 
 /** Hides the practice fault until the user asks for it. */

@@ -1,15 +1,16 @@
-/** Shows a plan and has it accepted. */
+/** Shows a plan and asks for confirmation. */
 
 import { type ReactNode, useState } from 'react';
 import { formatList } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import { unique } from '../../src/base/unique.ts';
 import { formatAccepted } from '../../src/plan/groups.ts';
+import type { Plan } from '../../src/plan/types.ts';
 import { useWindowSize } from '../../src/terminal/ink.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
 import { Frame } from '../frame.tsx';
 import { LEVEL, useBindings } from '../keys.tsx';
-import { accent, BLANK, bold, dim, line, paragraph, renderPointer, warn } from '../lines.ts';
+import { accent, BLANK, bold, dim, type Line, line, paragraph, type Rows, renderPointer, warn } from '../lines.ts';
 import type { Prompt } from '../prompt-queue.ts';
 import { renderSteps } from '../steps.ts';
 import { useReadingDelay } from '../widgets/reading-delay.ts';
@@ -21,28 +22,24 @@ const MAX_NAMED = 5;
 
 export interface PlanScreenProps {
   prompt: Extract<Prompt, { kind: 'plan' }>;
-  /** As in the other prompts. The plan is that of a new cluster then. */
+  /** Returns to a question of the wizard. Present only for the plan of a new cluster. */
   onChange?: ((to: QuestionId) => void) | undefined;
 }
 
 export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
-  const { plan, changed, answer } = prompt;
+  const { plan, answer } = prompt;
   const { columns, rows } = useWindowSize();
   const readable = useReadingDelay();
   const { stops, warnings, others, accepted } = renderPlan(plan, columns, rows);
   const entries = [...warnings, ...others];
-  /** Loaded when the user opens the first details; undefined while the plan is shown. */
-  const [details, setDetails] = useState<{ formatActionDiff: FormatDetails }>();
-  const [failed, setFailed] = useState<unknown>();
-  if (failed !== undefined) throw failed;
+  const { details, open, close } = useDetails();
   const [chosen, choose] = useSelect({
     count: entries.length,
     verb: t`show`,
     active: details === undefined,
     level: LEVEL.app,
-    onChoose: () => open(),
+    onChoose: open,
   });
-  const open = () => void import('../../src/plan/render.ts').then(setDetails, setFailed);
   const turn = (by: 1 | -1) => choose((chosen + by + entries.length) % entries.length);
   const isBlocked = plan.findings.some(({ severity }) => severity === 'stop');
   const decline = () => answer(false);
@@ -85,7 +82,7 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
           ],
         ]
       : [
-          { keys: ['escape', 'd', 'enter', 'q'], hint: t`back to the plan`, run: () => setDetails(undefined) },
+          { keys: ['escape', 'd', 'enter', 'q'], hint: t`back to the plan`, run: close },
           // Many remedies are a setting.
           toSettings,
           entries.length > 1 && [
@@ -95,17 +92,7 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
         ],
   );
 
-  const members = unique(plan.actions.map(({ host }) => host)).filter((host) => host !== 'controller');
-  const place = members.length > 0 && members.length <= MAX_NAMED ? t` on ${formatList(members)}` : '';
-  const title = [
-    onChange !== undefined && renderSteps('plan', columns - 2),
-    onChange !== undefined && BLANK,
-    line(
-      bold(onChange === undefined ? t`Plan for ${plan.cluster}` : `${plan.cluster}${place}`),
-      '   ',
-      renderPlanState(plan, changed),
-    ),
-  ];
+  const title = renderPlanTitle(prompt, onChange !== undefined, columns);
   if (details !== undefined)
     return (
       <Frame
@@ -130,14 +117,33 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
       tail={[
         BLANK,
         accepted > 0 && paragraph(formatAccepted(accepted), columns - 2, { indent: 1, role: 'dim' }),
-        isBlocked
-          ? line(' ', warn(t`This has to be fixed first.`))
-          : line(
-              readable && line(t` Press `, accent('y'), t` to do it`),
-              readable && (plan.state === 'running' && !plan.removal ? t`, one member at a time.` : '.'),
-            ),
+        isBlocked ? line(' ', warn(t`This has to be fixed first.`)) : readable ? renderConfirmation(plan) : line(),
       ]}
       about={t`This is what will be done, in this order, and nothing else. None of it has been done yet. Press Enter to see the exact commands, or a file’s changes line by line.`}
     />
   );
 }
+
+/** `details` is defined while an entry is open. Its formatter is loaded on first use, to keep startup fast. */
+function useDetails() {
+  const [details, setDetails] = useState<{ formatActionDiff: FormatDetails }>();
+  const [error, setError] = useState<unknown>();
+  if (error !== undefined) throw error;
+  return {
+    details,
+    open: () => void import('../../src/plan/render.ts').then(setDetails, setError),
+    close: () => setDetails(undefined),
+  };
+}
+
+function renderPlanTitle({ plan, changed }: PlanScreenProps['prompt'], isNew: boolean, columns: number): Rows {
+  const members = unique(plan.actions.map(({ host }) => host)).filter((host) => host !== 'controller');
+  const place = members.length > 0 && members.length <= MAX_NAMED ? t` on ${formatList(members)}` : '';
+  return [
+    isNew && [renderSteps('plan', columns - 2), BLANK],
+    line(bold(isNew ? `${plan.cluster}${place}` : t`Plan for ${plan.cluster}`), '   ', renderPlanState(plan, changed)),
+  ];
+}
+
+const renderConfirmation = ({ state, removal }: Plan): Line =>
+  line(t` Press `, accent('y'), t` to do it`, state === 'running' && !removal ? t`, one member at a time.` : '.');

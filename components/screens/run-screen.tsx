@@ -2,14 +2,16 @@
 
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { t } from '../../src/base/language.ts';
+import type { Nested } from '../../src/base/nested.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import { useTicker, useWindowSize } from '../../src/terminal/ink.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
 import { Frame } from '../frame.tsx';
-import { LEVEL, useBindings } from '../keys.tsx';
-import { accent, BLANK, bold, dim, type Line, line, paragraph, width } from '../lines.ts';
+import { type Binding, LEVEL, useBindings } from '../keys.tsx';
+import { accent, BLANK, bold, dim, type Line, line, paragraph, type Rows, width } from '../lines.ts';
 import { type PromptQueue, usePrompt } from '../prompt-queue.ts';
 import type { RunResult } from '../services.ts';
+import { useAbort } from '../use-abort.ts';
 import { PromptScreen } from './prompt-screen.tsx';
 import { type RunView, renderLog, renderRunBody, renderRunStatus, renderRunTitle } from './run-lines.ts';
 import { RunProgress } from './run-progress.ts';
@@ -47,35 +49,31 @@ const STOP_QUESTION = t`Stop cleanly? What has begun is finished safely, and wha
 const BATCH_MS = 60;
 
 export function RunScreen(props: RunScreenProps): ReactNode {
-  const { title, start, prompts, stop, onDone, onRetry, canChange, next = [] } = props;
-  const { shouldClose: leaves = ({ outcome }) => outcome === 'declined' } = props;
+  const { title, start, prompts, stop, onDone, canChange, next = [] } = props;
+  const { shouldClose = ({ outcome }) => outcome === 'declined' } = props;
   const { columns } = useWindowSize();
   const question = usePrompt(prompts);
   const { progress, result, elapsedMs, now } = useRun(start, stop, question !== undefined);
-  const [log, setLog] = useState(false);
-  const [leaving, setLeaving] = useState(false);
+  const [isLogShown, showLog] = useState(false);
+  const [wantsToLeave, setWantsToLeave] = useState(false);
   const [isStopping, setStopping] = useState(stop.signal.aborted);
-
+  /** The question that the user wants to go back to from the plan. */
   const change = useRef<QuestionId>(undefined);
-  const done = useRef(onDone);
-  done.current = onDone;
+  /** Set once the run has ended: a signal then closes the screen. */
+  const close = useRef<() => void>(undefined);
+  useAbort(stop.signal, () => {
+    setStopping(true);
+    close.current?.();
+  });
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs once, when the run has ended
   useEffect(() => {
-    const note = () => {
-      setStopping(true);
-      // The run has already finished.
-      if (result !== undefined) done.current(result);
-    };
-    stop.signal.addEventListener('abort', note);
-    return () => stop.signal.removeEventListener('abort', note);
-  }, [stop, result]);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: once, when the result is there
-  useEffect(() => {
-    if (result !== undefined && leaves(result)) done.current(result, change.current);
+    if (result === undefined) return;
+    close.current = () => onDone(result);
+    if (shouldClose(result)) onDone(result, change.current);
   }, [result]);
-  const isRetryable = result !== undefined && RETRYABLE.includes(result.outcome);
   useBindings(
     [
-      log && { keys: ['escape'], run: () => setLog(false) },
+      isLogShown && { keys: ['escape'], run: () => showLog(false) },
       result === undefined &&
         !isStopping && [
           {
@@ -84,47 +82,23 @@ export function RunScreen(props: RunScreenProps): ReactNode {
             help: t`stop cleanly; what is done stays, and the next run continues from there`,
             run: () => stop.abort(),
           },
-          { keys: ['q', 'escape'], help: t`asks whether to stop`, run: () => setLeaving(true) },
+          { keys: ['q', 'escape'], help: t`asks whether to stop`, run: () => setWantsToLeave(true) },
         ],
-      result?.outcome === 'healthy' &&
-        next.map(({ key, title: help, run }) => ({ keys: [key], help, run: () => run(result) })),
-      result !== undefined && [
-        isRetryable &&
-          onRetry !== undefined && {
-            keys: ['enter', 'r'],
-            hint: progress.isUnchanged ? t`check again` : t`resume`,
-            help: t`runs it again; what is done stays done`,
-            run: onRetry,
-          },
-        isRetryable &&
-          canChange &&
-          progress.isUnchanged && {
-            keys: ['c', 'e'],
-            hint: t`settings`,
-            help: t`change the name, DNS names, the release of etcd and everything else`,
-            run: () => onDone(result, 'review'),
-          },
-        {
-          // Enter never leaves what is not finished.
-          keys: isRetryable && onRetry !== undefined ? ['escape', 'q'] : ['enter', 'q', 'escape'],
-          hint: isRetryable ? t`leave` : next.length > 0 ? t`its page` : t`continue`,
-          run: () => onDone(result),
-        },
-      ],
+      result !== undefined && buildResultBindings(props, result, progress.isUnchanged),
       {
         keys: ['l'],
-        hint: log ? t`hosts` : t`log`,
+        hint: isLogShown ? t`hosts` : t`log`,
         help: t`the exact commands that run, and what they print`,
-        run: () => setLog(!log),
+        run: () => showLog(!isLogShown),
       },
     ],
     { active: question === undefined },
   );
-  const asksToStop = leaving && result === undefined && !isStopping;
+  const asksToStop = wantsToLeave && result === undefined && !isStopping;
   useBindings(
     [
       { keys: ['y', 'c'], hint: t`stop cleanly`, run: () => stop.abort() },
-      { keys: ['n', 'escape', 'enter', 'q'], hint: t`no, go on`, run: () => setLeaving(false) },
+      { keys: ['n', 'escape', 'enter', 'q'], hint: t`no, go on`, run: () => setWantsToLeave(false) },
     ],
     { level: LEVEL.question, modal: true, active: asksToStop && question === undefined },
   );
@@ -142,22 +116,11 @@ export function RunScreen(props: RunScreenProps): ReactNode {
     now,
     isStopping,
     // Shown here or, after the screen has closed, in the terminal.
-    isErrorShown: result !== undefined && (result.summary.length > 0 || leaves(result)),
+    isErrorShown: result !== undefined && (result.summary.length > 0 || shouldClose(result)),
     cells: columns,
   };
-  const asking = asksToStop && [BLANK, paragraph(STOP_QUESTION, columns - 2, { indent: 1 })];
-  if (log)
-    return (
-      <Frame
-        key="log"
-        title={line(bold(title), dim(t`   log of what runs on the hosts`))}
-        body={
-          progress.log.length === 0 ? line('   ', dim(t`no command has run yet`)) : renderLog(progress.log, columns)
-        }
-        followsEnd
-        tail={[renderRunStatus({ ...view, isErrorShown: false }), asking]}
-      />
-    );
+  const stopPrompt = asksToStop && [BLANK, paragraph(STOP_QUESTION, columns - 2, { indent: 1 })];
+  if (isLogShown) return renderLogFrame(view, stopPrompt);
   const status = renderRunStatus(view);
   return (
     <Frame
@@ -170,11 +133,56 @@ export function RunScreen(props: RunScreenProps): ReactNode {
             ? renderRunBody(view, [status, BLANK, renderNextSteps(next), BLANK])
             : [renderRunBody(view, status), renderSummary(result.summary, columns)]
       }
-      tail={result === undefined && [status, asking]}
-      isFinal={result !== undefined && leaves(result)}
+      tail={result === undefined && [status, stopPrompt]}
+      isFinal={result !== undefined && shouldClose(result)}
       about={t`Each row is a host, each column a step. Beside each host is what it is doing or waiting for. Nothing is lost when you stop: the next run continues from there.`}
     />
   );
+}
+
+const renderLogFrame = (view: RunView, prompt: Rows): ReactNode => (
+  <Frame
+    key="log"
+    title={line(bold(view.title), dim(t`   log of what runs on the hosts`))}
+    body={
+      view.progress.log.length === 0
+        ? line('   ', dim(t`no command has run yet`))
+        : renderLog(view.progress.log, view.cells)
+    }
+    followsEnd
+    tail={[renderRunStatus({ ...view, isErrorShown: false }), prompt]}
+  />
+);
+
+/** @param isUnchanged the run has not changed any host */
+function buildResultBindings(props: RunScreenProps, result: RunResult, isUnchanged: boolean): Nested<Binding> {
+  const { onDone, onRetry, canChange, next = [] } = props;
+  const isRetryable = RETRYABLE.includes(result.outcome);
+  return [
+    result.outcome === 'healthy' &&
+      next.map(({ key, title: help, run }) => ({ keys: [key], help, run: () => run(result) })),
+    isRetryable &&
+      onRetry !== undefined && {
+        keys: ['enter', 'r'],
+        hint: isUnchanged ? t`check again` : t`resume`,
+        help: t`runs it again; what is done stays done`,
+        run: onRetry,
+      },
+    isRetryable &&
+      canChange &&
+      isUnchanged && {
+        keys: ['c', 'e'],
+        hint: t`settings`,
+        help: t`change the name, DNS names, the release of etcd and everything else`,
+        run: () => onDone(result, 'review'),
+      },
+    {
+      // Enter never leaves an unfinished run.
+      keys: isRetryable && onRetry !== undefined ? ['escape', 'q'] : ['enter', 'q', 'escape'],
+      hint: isRetryable ? t`leave` : next.length > 0 ? t`its page` : t`continue`,
+      run: () => onDone(result),
+    },
+  ];
 }
 
 const renderNextSteps = (steps: readonly NextStep[]): Line[] =>

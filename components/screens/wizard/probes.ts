@@ -7,8 +7,9 @@ import { getProbeKey, toProfileHost } from '../../../src/wizard/hosts.ts';
 import type { HostAnswer } from '../../../src/wizard/types.ts';
 import type { Prompt, PromptQueue } from '../../prompt-queue.ts';
 import type { AppServices, HostProbe } from '../../services.ts';
+import { useLatest } from '../../use-latest.ts';
 
-/** asks: what the user has to answer before it goes on. */
+/** `asks` is the prompt that the test is waiting for. */
 export type ProbeState = HostProbe | { state: 'running'; asks?: Prompt['kind'] | undefined };
 
 export type Probes = ReturnType<typeof useProbes>;
@@ -23,8 +24,7 @@ export function useProbes(
   const [results, setResults] = useState<ReadonlyMap<string, ProbeState>>(new Map());
   const [isHeld, hold] = useState(false);
   const running = useRef(new Map<string, AbortController>());
-  const told = useRef(onSeen);
-  told.current = onSeen;
+  const latestOnSeen = useLatest(onSeen);
   const start = (host: HostAnswer) => {
     const key = getProbeKey(host);
     running.current.get(key)?.abort();
@@ -40,7 +40,7 @@ export function useProbes(
       if (controller.signal.aborted) return;
       show(probe);
       // After a failed test, earlier results stay valid.
-      if (probe.state === 'ok') told.current(host, probe);
+      if (probe.state === 'ok') latestOnSeen.current(host, probe);
     });
   };
   const wanted = hosts.map(getProbeKey).join('\n');

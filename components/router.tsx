@@ -1,0 +1,96 @@
+/** The state that outlives a screen, and the transitions that all routes share. */
+import type { ReactNode } from 'react';
+import { t } from '../src/base/language.ts';
+import { nameProgram } from '../src/base/program-name.ts';
+import { type Destination, followAction, UNCHANGED } from './navigate.ts';
+import { type OpenPage, type Place, revealFault } from './places.ts';
+import { PromptQueue } from './prompt-queue.ts';
+import { ConfirmScreen } from './screens/confirm-screen.tsx';
+import { ErrorScreen } from './screens/message-screens.tsx';
+import { HomeMemory } from './screens/saved-clusters.ts';
+import type { AppServices, ExitReport, StartAt } from './services.ts';
+
+export interface AppOptions {
+  services: AppServices;
+  /** Aborted by Ctrl-C, SIGTERM or SIGHUP. A run stops cleanly first; other screens close at once. */
+  signal: AbortSignal;
+  onExit(report: ExitReport): void;
+  /** First screen. If a command opened it, going back leaves the app. */
+  start?: StartAt;
+  /** Polling interval of the health pane in milliseconds. */
+  interval?: number;
+}
+
+export class Router {
+  readonly services: AppServices;
+  readonly prompts = new PromptQueue();
+  readonly memory: HomeMemory;
+  /** Printed when the app exits. */
+  readonly messages: ExitReport['messages'] = [];
+  /** Not React state, because a service may answer before the next render. */
+  place: Place | undefined;
+  /** The cluster page that opened the current screen; going back returns there. */
+  page: OpenPage | undefined;
+  /** The open wizard has saved a draft. */
+  hasDraft = false;
+  runCount = 0;
+
+  constructor(
+    readonly options: AppOptions,
+    private readonly route: (app: Router, next: Destination) => void,
+    private readonly render: (screen: ReactNode) => void,
+  ) {
+    const { services, start } = options;
+    this.services = services;
+    this.memory = new HomeMemory(start !== undefined && 'name' in start ? start.name : undefined);
+  }
+
+  open(next: Destination): void {
+    this.route(this, next);
+  }
+
+  /** Opens the cluster page that led here, otherwise the home screen. */
+  goBack = (message?: string): void => this.open({ to: 'back', message });
+
+  /** Opens an entry of a cluster's menu. */
+  openAction = (action: string, name: string): void => {
+    const hasProblem = this.memory.profiles?.some((each) => each.name === name && each.problem !== undefined) ?? false;
+    this.open(followAction(this.services.clusterActions, action, name, hasProblem));
+  };
+
+  show(place: Place): void {
+    this.hasDraft = false;
+    // A password must not reach the hosts of another cluster.
+    this.prompts.consent = undefined;
+    this.place = place;
+    this.render(place.screen);
+  }
+
+  showError = (error: unknown): void => {
+    this.messages.push({ error });
+    this.show({ screen: <ErrorScreen error={error} onBack={() => this.goBack()} /> });
+  };
+
+  confirm(title: string, text: { what: string; question: string }, yes: string, onAgree: () => void): void {
+    const onAnswer = (agreed: boolean) => (agreed ? onAgree() : this.goBack(UNCHANGED));
+    this.show({
+      screen: <ConfirmScreen title={title} what={[text.what]} question={text.question} yes={yes} onAnswer={onAnswer} />,
+    });
+  }
+
+  exit(more: Omit<ExitReport, 'messages'> = {}): void {
+    this.options.onExit({ messages: [...this.messages, ...revealFault(this.place)], ...more });
+  }
+
+  /** Stops a run, which exits when it has ended. Exits at once from any other screen. */
+  interrupt = (): void => {
+    if (this.place?.stop !== undefined) {
+      this.place.stop.abort();
+      this.prompts.declineAll();
+      return;
+    }
+    this.place?.pane?.source.close();
+    if (this.hasDraft) this.messages.push(nameProgram(t`Your answers are kept: etcd-wizard new continues with them.`));
+    this.exit();
+  };
+}

@@ -1,0 +1,71 @@
+/** Routes to the home screen and a cluster's pages, and those that add or delete a saved cluster. */
+import { t } from '../../src/base/language.ts';
+import { describeDeletion } from '../../src/wizard/profile-text.ts';
+import { followHomeAction } from '../navigate.ts';
+import type { OpenPage } from '../places.ts';
+import type { Router } from '../router.tsx';
+import { Adopt } from '../screens/adopt.tsx';
+import { ClusterScreens } from '../screens/cluster.tsx';
+import { Home } from '../screens/home.tsx';
+import { openHealth } from './health.tsx';
+
+/** @param page undefined for the home screen */
+export function openPage(app: Router, page: OpenPage | undefined, message?: string): void {
+  const { services, memory, prompts } = app;
+  app.page = page;
+  if (page?.isLive) {
+    openHealth(app, page.name, { message });
+    return;
+  }
+  const shared = { services, memory, message };
+  const screen =
+    page === undefined ? (
+      <Home
+        {...shared}
+        onChoose={(action) => app.open(followHomeAction(action))}
+        onCluster={app.openAction}
+        onExplain={(text) => app.open({ to: 'doctor', start: { at: 'text', text } })}
+        onQuit={() => app.exit()}
+      />
+    ) : (
+      <ClusterScreens
+        {...shared}
+        {...page}
+        prompts={prompts}
+        onAction={(action) => app.openAction(action, page.name)}
+        onMember={(member) => openHealth(app, page.name, { member })}
+        onOperate={(operation) => {
+          app.page = { ...page, last: operation };
+          app.open({ to: 'run', name: page.name, options: { operation } });
+        }}
+        onBack={() => openCluster(app, page.name)}
+      />
+    );
+  app.show({ screen });
+}
+
+/** Opens the cluster's health pane, or the home screen if it was never set up or is unreachable. */
+function openCluster(app: Router, name: string): void {
+  if (app.memory.statuses.get(name)?.state === 'new' || app.memory.unopened.has(name)) openPage(app, undefined);
+  else openHealth(app, name);
+}
+
+export function openAdopt(app: Router): void {
+  const onAdopted = (name: string, profiles: typeof app.memory.profiles) => {
+    Object.assign(app.memory, { profiles, chosen: name });
+    const message = t`${name} is saved; nothing on its hosts was changed. Apply settings shows what it would change.`;
+    openPage(app, { name }, message);
+  };
+  app.show({
+    screen: <Adopt services={app.services} prompts={app.prompts} onAdopted={onAdopted} onBack={app.goBack} />,
+  });
+}
+
+export function openForget(app: Router, name: string): void {
+  const remove = () =>
+    app.services.deleteProfile(name).then((path) => {
+      app.memory.forget(name);
+      openPage(app, undefined, t`Deleted ${path}`);
+    }, app.showError);
+  app.confirm(t`Forget ${name}`, describeDeletion(name), t`forget it`, remove);
+}

@@ -1,0 +1,81 @@
+/** Routes to the wizard and to runs, which lead to each other. */
+import { t } from '../../src/base/language.ts';
+import type { WizardDraft } from '../../src/wizard/types.ts';
+import { followRun } from '../navigate.ts';
+import { buildNextSteps } from '../next-steps.ts';
+import type { RunOptions } from '../places.ts';
+import type { Router } from '../router.tsx';
+import { RunScreen } from '../screens/run-screen.tsx';
+import { Wizard } from '../screens/wizard/wizard.tsx';
+import type { RunResult } from '../services.ts';
+import { startRun } from '../start-run.ts';
+import { prepareClone, withDraft, withSavedDraft } from '../wizard-services.ts';
+
+export function openWizard(app: Router, services = app.services): void {
+  const onSaved = ({ name }: { name: string }, preparesVault: boolean, draft: WizardDraft) => {
+    app.page = undefined;
+    if (!preparesVault) return openRun(app, name, { leaveAfter: true, draft });
+    // Vault is set up in plain-text mode, so that its commands and credentials stay in the terminal.
+    app.messages.push(t`${name} is saved.`);
+    app.exit({ prepare: name });
+  };
+  const onDraft = (hasDraft: boolean) => {
+    app.hasDraft = hasDraft;
+  };
+  app.show({ screen: <Wizard {...{ services, onDraft, onSaved }} prompts={app.prompts} onCancel={app.goBack} /> });
+}
+
+export function openClone(app: Router, name: string): void {
+  const before = app.place;
+  prepareClone(app.services, name).then(({ draft, loss }) => {
+    // The user has opened something else meanwhile.
+    if (app.place !== before) return;
+    const open = () => openWizard(app, withDraft(app.services, draft));
+    if (loss === undefined) open();
+    else app.confirm(t`Clone ${name}`, { what: loss, question: t`Go on?` }, t`go on`, open);
+  }, app.showError);
+}
+
+export function openRun(app: Router, name: string, options: RunOptions = {}): void {
+  const { services, prompts, memory } = app;
+  const { signal } = app.options;
+  const { draft, operation, pane } = options;
+  const isFirst = operation === undefined && (draft !== undefined || memory.statuses.get(name)?.state === 'new');
+  const openNextStep = (action: string, { summary }: RunResult) => {
+    app.messages.push(...summary);
+    memory.statuses.delete(name);
+    app.openAction(action, name);
+  };
+  const stop = new AbortController();
+  const screen = (
+    <RunScreen
+      key={++app.runCount}
+      title={name}
+      prompts={prompts}
+      stop={stop}
+      start={startRun(services, prompts, name, options)}
+      // After a signal the user may be gone. The summary stays in the terminal.
+      shouldClose={(result) => result.outcome === 'declined' || signal.aborted}
+      canChange={draft !== undefined}
+      onDone={(result, change) =>
+        change !== undefined && draft !== undefined && !signal.aborted
+          ? openWizard(app, withSavedDraft(services, { ...draft, current: change }, name))
+          : leaveRun(app, name, options, result)
+      }
+      onRetry={() => openRun(app, name, options)}
+      next={isFirst ? buildNextSteps(openNextStep) : undefined}
+    />
+  );
+  app.show({ screen, stop, pane });
+}
+
+function leaveRun(app: Router, name: string, options: RunOptions, result: RunResult): void {
+  const { outcome, summary } = result;
+  // A stale status "new" would keep the cluster's health pane closed.
+  if (outcome === 'healthy' || outcome === 'removed') app.memory.statuses.delete(name);
+  if (options.pane === undefined) app.messages.push(...summary);
+  if (app.options.signal.aborted) {
+    options.pane?.source.close();
+    app.exit();
+  } else app.open(followRun(name, options, result));
+}

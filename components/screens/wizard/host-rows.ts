@@ -1,0 +1,115 @@
+/** Renders the wizard's hosts with the results of their connection tests. */
+
+import { t } from '../../../src/base/language.ts';
+import { flatten } from '../../../src/base/nested.ts';
+import type { WindowSize } from '../../../src/terminal/ink.ts';
+import { formatLogin } from '../../../src/wizard/hosts.ts';
+import type { suggestHosts } from '../../../src/wizard/import.ts';
+import type { HostAnswer } from '../../../src/wizard/types.ts';
+import { fitsTallWindow } from '../../frame.tsx';
+import {
+  bad,
+  bold,
+  dim,
+  fitWidth,
+  type Line,
+  line,
+  ok,
+  paragraph,
+  type Rows,
+  renderPointer,
+  renderStep,
+  type Span,
+  spinner,
+  warn,
+  width,
+} from '../../lines.ts';
+import type { ProbeState, Probes } from './probes.ts';
+
+/** @param row the selected host */
+export function renderHosts(
+  hosts: readonly HostAnswer[],
+  probes: Probes,
+  row: number,
+  { columns, rows }: WindowSize,
+): Rows {
+  const name = Math.min(20, Math.max(6, ...hosts.map((each) => width(each.name))));
+  const address = Math.max(10, ...hosts.map((each) => width(formatLogin(each)))) + 2;
+  const zone = Math.min(12, Math.max(0, ...hosts.map((each) => width(each.zone ?? ''))));
+  const isOnlyFailure = hosts.filter((each) => probes.get(each)?.state === 'failed').length === 1;
+  const renderHost = (each: HostAnswer, index: number, isOpen: boolean) => {
+    const isChosen = index === row;
+    const probe = probes.get(each);
+    const left = line(
+      ' ',
+      renderPointer(isChosen),
+      fitWidth(isChosen ? bold(each.name) : each.name, name),
+      '  ',
+      fitWidth(formatLogin(each), address),
+      zone > 0 && line(fitWidth(dim(each.zone ?? ''), zone), '  '),
+    );
+    const found = renderProbe(probe);
+    // If the result does not fit, omit an accurate clock. Otherwise it gets its own line.
+    const short = { ...found, text: found.text.replace(/, clock [+−]0\.\d s/, '') };
+    const fitting = [found, short].find((one) => width(left) + width(one) <= columns);
+    return [
+      fitting === undefined ? [left, line('     ', found)] : line(left, fitting),
+      isChosen && renderAddresses(each, columns),
+      renderProbeDetails(probe, isOpen || isChosen, isOpen || isChosen || isOnlyFailure, columns),
+    ];
+  };
+  const open = flatten<Line>(hosts.map((each, index) => renderHost(each, index, true)));
+  return fitsTallWindow(open.length, rows) ? open : hosts.map((each, index) => renderHost(each, index, false));
+}
+
+/** One line: all hosts with their sources if that fits, otherwise as many names as fit. */
+export function renderSuggestions(hosts: ReturnType<typeof suggestHosts>, cells: number): Line {
+  const names = hosts.map(({ label }) => label);
+  const whole = t`This computer knows ${hosts.map(({ label, from }) => (from === undefined ? label : `${label} (${from})`)).join(', ')}`;
+  if (width(whole) <= cells) return line('   ', dim(whole));
+  const format = (count: number) =>
+    t`This computer knows ${names.slice(0, count).join(', ')}${count < names.length ? ', …' : ''}`;
+  const fitting = names.findLastIndex((_name, index) => width(format(index + 1)) <= cells);
+  return line('   ', dim(format(fitting + 1)));
+}
+
+function renderProbe(probe: ProbeState | undefined): Span {
+  if (probe?.state === 'running' && probe.asks !== undefined)
+    return warn(
+      `▲ ${probe.asks === 'host-key' ? t`new to this computer: press Enter` : t`needs a password: press Enter`}`,
+    );
+  if (probe === undefined || probe.state === 'running') return dim(t`${spinner} connecting`);
+  if (probe.state === 'failed') return bad(`✗ ${probe.what}`);
+  return probe.warnings.length > 0 ? warn(`▲ ${probe.summary}`) : ok(`● ${probe.summary}`);
+}
+
+/** Remedies are shown for the selected host only, and so are reasons if several hosts failed. */
+function renderProbeDetails(
+  probe: ProbeState | undefined,
+  chosen: boolean,
+  isWhyShown: boolean,
+  columns: number,
+): Rows {
+  if (probe?.state === 'ok')
+    return probe.warnings.map(({ text, remedy }) => [
+      paragraph(text, columns - 7, { indent: 5, role: 'warn' }),
+      (chosen || remedy.length === 1) && remedy.map((command) => renderStep(command, columns, 7)),
+    ]);
+  if (probe?.state !== 'failed') return undefined;
+  return [
+    probe.why !== undefined &&
+      isWhyShown &&
+      paragraph(probe.why, columns - 2, { indent: 5, role: chosen ? undefined : 'dim' }),
+    chosen && probe.next.map((text) => renderStep(text, columns, 5)),
+  ];
+}
+
+/** DNS names, and further addresses that clients may use. */
+function renderAddresses({ address, dnsNames, addresses = [] }: HostAnswer, columns: number): Rows {
+  const further = addresses.filter((each) => each.address.toLowerCase() !== address.toLowerCase());
+  const also = further.map((each) => `${each.address} (${each.interface})`).join(', ');
+  return [
+    dnsNames.length > 0 && line('     ', dim(dnsNames.join(' '))),
+    also !== '' && paragraph(t`also has ${also}`, columns - 7, { indent: 5, role: 'dim' }),
+  ];
+}

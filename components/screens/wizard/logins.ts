@@ -1,0 +1,59 @@
+/** Logs in to the wizard's hosts. Their prompts are answered in one go, after the user has completed the list. */
+import { useEffect, useState } from 'react';
+import { formatOtherUser, toProfileHost } from '../../../src/wizard/hosts.ts';
+import type { HostAnswer, WizardAction } from '../../../src/wizard/types.ts';
+import type { PromptQueue } from '../../prompt-queue.ts';
+import type { AppServices } from '../../services.ts';
+import { useProbes } from './probes.ts';
+
+export function useLogins(
+  services: AppServices,
+  prompts: PromptQueue,
+  hosts: readonly HostAnswer[],
+  dispatch: (action: WizardAction) => void,
+) {
+  const probes = useProbes(services, prompts, hosts, (host, { ca, arch, addresses, etcd }) =>
+    dispatch({ type: 'seenHost', host, ca, arch, addresses, etcd }),
+  );
+  /** The list is complete, and some hosts are still connecting. */
+  const [isWaiting, setWaiting] = useState(false);
+  /** Hosts that refused the login are retried once with a password that another host has accepted. */
+  const [hasRetried, setRetried] = useState(false);
+  /** The result of installing the user's SSH key. */
+  const [notice, setNotice] = useState('');
+  // A probe starts a moment after its host was added or changed.
+  const isConnecting = hosts.some((each) => (probes.get(each)?.state ?? 'running') === 'running');
+  const failed = hosts.filter((each) => probes.get(each)?.state === 'failed');
+
+  // biome-ignore lint/correctness/useExhaustiveDependencies: runs when the last probe has ended
+  useEffect(() => {
+    if (isConnecting) return;
+    const { consent } = prompts;
+    if (isWaiting && !hasRetried && consent?.isForAll && failed.length > 0 && failed.length < hosts.length) {
+      setRetried(true);
+      failed.forEach(probes.restart);
+      return;
+    }
+    setRetried(false);
+    if (isWaiting && failed.length === 0) dispatch({ type: 'next' });
+    setWaiting(false);
+    prompts.consent = undefined;
+    if (consent?.usesKey) void services.installLoginKey(hosts.map(toProfileHost), prompts.interaction).then(setNotice);
+  }, [isWaiting, isConnecting, hasRetried]);
+
+  return {
+    probes,
+    isWaiting,
+    notice,
+    /** Continues with the next question, at once or when all hosts have accepted the login. */
+    finish: () => (isConnecting ? setWaiting(true) : dispatch({ type: 'next' })),
+    stopWaiting: () => setWaiting(false),
+    /** Applies to all hosts that have not accepted the present user. */
+    changeUser(user: string): void {
+      for (const [index, host] of hosts.entries()) {
+        if (probes.get(host)?.state === 'ok') continue;
+        dispatch({ type: 'editHost', index, field: 'ssh', text: formatOtherUser(host, user) });
+      }
+    },
+  };
+}

@@ -1,0 +1,80 @@
+/** The wizard's state: applies actions, keeps the draft, and saves the profile after the last answer. */
+import { useCallback, useEffect, useRef, useState } from 'react';
+import type { ProfileFile } from '../../../src/profile/schema.ts';
+import { findUncheckedDownload, recordDownload } from '../../../src/wizard/automatic-install.ts';
+import { reduce, toDraft } from '../../../src/wizard/reducer.ts';
+import { buildProfile } from '../../../src/wizard/to-profile.ts';
+import type { WizardAction, WizardDraft, WizardState } from '../../../src/wizard/types.ts';
+import type { AppServices } from '../../services.ts';
+import { useLatest } from '../../use-latest.ts';
+
+export interface WizardStateOptions {
+  services: AppServices;
+  onDraft?(hasDraft: boolean): void;
+  /**
+   * @param preparesVault Vault has to be set up before the first run
+   * @param draft the answers at the review, in case the user wants to change one
+   */
+  onSaved(profile: ProfileFile, preparesVault: boolean, draft: WizardDraft): void;
+}
+
+export function useWizardState(options: WizardStateOptions, start: () => WizardState) {
+  const { services } = options;
+  const [state, setState] = useState(start);
+  const [error, setError] = useState<unknown>();
+  const latestOptions = useLatest(options);
+  // Several fields may change before the next render, so actions apply to the latest state.
+  const latest = useLatest(state);
+  /** A host that answers late must not bring the draft back. */
+  const isSubmitted = useRef(false);
+
+  useEffect(() => {
+    if (state.status !== 'asking' || isSubmitted.current) return;
+    const draft = toDraft(state);
+    services.saveDraft(draft).catch(setError);
+    latestOptions.current.onDraft?.(draft !== undefined);
+  }, [services, state, latestOptions]);
+
+  const dispatch = useCallback(
+    (action: WizardAction) => {
+      const next = reduce(latest.current, action);
+      if (next.status !== 'done') {
+        latest.current = next;
+        setState(next);
+      } else if (!isSubmitted.current) {
+        isSubmitted.current = true;
+        submit(latestOptions.current, next).catch((thrown: unknown) => {
+          isSubmitted.current = false;
+          setError(thrown);
+        });
+      }
+    },
+    [latest, latestOptions],
+  );
+
+  const download = findUncheckedDownload(state.answers);
+  useEffect(() => {
+    if (download !== undefined)
+      void services.checkDownload(download).then((check) => dispatch({ type: 'seenDownload', ...check }));
+  }, [services, download, dispatch]);
+
+  const { caFile } = state.answers;
+  useEffect(() => {
+    if (caFile !== undefined)
+      void services.inspectCa(caFile).then((ca) => dispatch({ type: 'seenCa', file: caFile, ca }));
+  }, [services, caFile, dispatch]);
+
+  return { state, setState, dispatch, error, dismissError: () => setError(undefined) };
+}
+
+async function submit({ services, onSaved }: WizardStateOptions, state: WizardState): Promise<void> {
+  // The user may be faster than the download check, whose result decides what is installed.
+  const version = findUncheckedDownload(state.answers);
+  const answers =
+    version === undefined ? state.answers : recordDownload(state.answers, await services.checkDownload(version));
+  const draft: WizardDraft = { version: 1, answers, answered: state.answered, typed: {}, current: 'review' };
+  const profile = buildProfile(answers);
+  await services.saveProfile(profile);
+  await services.saveDraft(undefined);
+  onSaved(profile, answers.caSource === 'vault' && answers.vaultReady === 'prepare', draft);
+}
