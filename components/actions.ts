@@ -7,7 +7,7 @@ export interface Action<Id extends string = string> {
   /** Works on every screen of a cluster without selecting the entry. A letter means the same everywhere. */
   key?: string;
   title: string;
-  /** Answers that come through a pipe may still choose by it. */
+  /** An earlier title, which piped answers may still use. */
   formerTitle?: string;
   detail: string;
 }

@@ -21,5 +21,5 @@ export interface PageProps extends OperationPageProps {
   onMember(index: number): void;
 }
 
-/** By the id of the menu entry that opens them. */
+/** Pages by the id of the menu entry that opens them. */
 export type Pages = Readonly<Record<string, (props: PageProps) => ReactNode>>;

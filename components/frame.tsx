@@ -20,7 +20,7 @@ const MIN_ROWS = 10;
 /** The footer stays in this row, so that users find it. A longer body moves it down. */
 const KEYS_ROW = 23;
 
-/** From here on there is room for what smaller windows show of the selected entry only. */
+/** Windows of this height show the details of all entries, not only of the selected one. */
 const TALL_ROWS = 32;
 
 /** @returns whether a body of so many lines can be shown whole in a tall window */

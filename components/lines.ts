@@ -42,7 +42,7 @@ export interface Line {
 export type Rows = Nested<Line>;
 export type Part = string | Span | Line | undefined | false;
 
-/** Foreign text for the screen: control and invisible characters are escaped, secrets left out. */
+/** Untrusted text for the screen: control and invisible characters are escaped, and secrets are hidden. */
 export const toShownText = (text: string): string => cleanLine(hideSecrets(text));
 export const span = (text: string, role?: Role, bold?: boolean): Span => ({ text: toShownText(text), role, bold });
 export const accent = (text: string): Span => span(text, 'accent');
@@ -73,7 +73,7 @@ export const withAria = (of: Line, aria: Aria): Line => ({ ...of, aria });
 export const decorative = (of: Span): Span => ({ ...of, isDecorative: true });
 
 export const BLANK: Line = { spans: [] };
-/** Stands before what is under way. The frame turns it. */
+/** Marks work in progress. The frame animates it. */
 export const spinner = '⠋';
 
 export const toText = (of: Line): string => of.spans.map((each) => each.text).join('');
@@ -85,7 +85,7 @@ export const width = (of: Line | Span | string): number =>
       ? of.spans.reduce((sum, each) => sum + displayWidth(each.text), 0)
       : displayWidth(of.text);
 
-/** Without the beginning of a word that was cut, unless that is long, like a path, and without punctuation before it. */
+/** Drops a partial last word and the punctuation before it, unless the word is long, like a path. */
 const dropCutWord = (text: string, whole: string): string =>
   text === whole
     ? text

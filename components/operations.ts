@@ -9,7 +9,7 @@ import type { DoctorReport } from './doctor-services.ts';
 export interface Operations {
   /** renew: only certificates, those that are due or all. fixes: findings to fix beyond the cluster's own files. */
   replay: { renew?: 'due' | 'all'; fixes?: DoctorReport };
-  /** Written into the profile once the plan is accepted. */
+  /** Applied to the profile once the plan is accepted. */
   settings: { apply(file: ProfileFile): ProfileFile };
 }
 
@@ -27,9 +27,9 @@ export interface Proposal {
 /** The keys in a snapshot. */
 export interface OpenedSnapshot {
   table: KeyTable;
-  /** What became of them; absent if the cluster cannot be asked. */
+  /** How each key differs in the cluster now; absent if the cluster is unreachable. */
   changes?: ReadonlyMap<string, Change>;
-  /** Why it cannot be asked. */
+  /** Why the cluster is unreachable. */
   problem?: string;
 }
 
@@ -38,6 +38,6 @@ export interface Upgrades {
   present?: string;
   /** Versions, the recommended one first. */
   releases: Proposal[];
-  /** Of local archives: only their versions are proposed. */
+  /** The folder of local archives. If set, only their versions are proposed. */
   folder?: string;
 }

@@ -1,4 +1,4 @@
-/** What the app has open, and how it got there. */
+/** The state of the open screen, and the options that opened it. */
 import type { ReactNode } from 'react';
 import { t } from '../src/base/language.ts';
 import type { HealthSource } from '../src/health/types.ts';
@@ -18,19 +18,19 @@ export function revealFault(place: Place | undefined): string[] {
   return fault === undefined || announced ? [] : [t`The injected fault was: ${fault}`];
 }
 
-/** A page of a saved cluster; without any of these, its menu. */
+/** A page of a saved cluster. With only a name, it is the cluster's menu. */
 export interface OpenPage {
   name: string;
-  /** Its health pane. */
+  /** The page is the health pane. */
   isLive?: true;
   page?: string | undefined;
   /** Selected first on the page of members. */
   member?: string | undefined;
-  /** Started from the page before. */
+  /** The last operation that this page started. */
   last?: Operation;
 }
 
-/** An open health pane. Doctor and runs return to that of the embedded cluster. */
+/** An open health pane. For the embedded cluster, the doctor and runs return to it. */
 export interface Pane {
   source: HealthSource;
   leaveAfter: boolean;
@@ -38,15 +38,15 @@ export interface Pane {
   profile?: string;
   /** The practice fault of the embedded cluster is shown. */
   isFaultRevealed?: boolean;
-  /** Whose details are open at first, by its place in the profile. */
+  /** Index of the member whose details are open at first. */
   member?: number | undefined;
-  /** What the user has just done. */
+  /** The result of the user's last action. */
   message?: string | undefined;
 }
 
 export interface RunOptions {
   leaveAfter?: boolean;
-  /** Default: a replay. What it fixes, the doctor checks again afterwards. */
+  /** Default: a replay. After a replay with fixes, the doctor checks again. */
   operation?: Operation;
   /** Answers of the profile that was just saved, in case the user wants to change them. */
   draft?: WizardDraft;

@@ -11,20 +11,20 @@ type Secret = Parameters<Interaction['secret']>[0];
 export type Prompt =
   | { kind: 'plan'; plan: Plan; changed: PlanChange; answer(accepted: boolean): void }
   | { kind: 'name'; cluster: string; text: string; answer(typed: boolean): void }
-  /** Of all hosts that wait for an answer now. */
+  /** The keys of all hosts that are waiting for an answer. */
   | { kind: 'host-key'; keys: HostKey[]; answer(accepted: boolean): void }
   | { kind: 'credentials'; target: Credentials; answer(accepted: boolean): void }
   | { kind: 'secret'; secret: Secret; answer(text: string | undefined, consent?: PasswordConsent): void };
 
 /** What the user agreed to while typing a password. */
 export interface PasswordConsent {
-  /** Tried on the other hosts, too. */
+  /** The password is tried on the other hosts, too. */
   isForAll: boolean;
   /** Puts the user's SSH key on the hosts; absent where that is not offered. */
   usesKey?: boolean;
 }
 
-/** pi2 before pi10. */
+/** Natural sort order: pi2 before pi10. */
 const compareNames = (one: string, other: string): number => one.localeCompare(other, 'en', { numeric: true });
 
 export class PromptQueue {

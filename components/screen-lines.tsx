@@ -4,7 +4,7 @@ import { cleanLine } from '../src/base/clean.ts';
 import { toAscii } from '../src/terminal/ascii.ts';
 import { Box, Text, useIsScreenReaderEnabled, useTerminal, useWindowSize } from '../src/terminal/ink.ts';
 import { cut, type Line, type Span, toText } from './lines.ts';
-import { COLOURS } from './theme.ts';
+import { COLORS } from './theme.ts';
 
 export function Lines({ lines }: { lines: readonly Line[] }): ReactNode {
   const { columns } = useWindowSize();
@@ -44,7 +44,7 @@ function ScreenReaderLines({ lines }: { lines: readonly Line[] }): ReactNode {
 function StyledSpan({ span: { text, role, bold: heavy }, unicode }: { span: Span; unicode: boolean }): ReactNode {
   return (
     <Text
-      color={role === undefined || role === 'dim' ? undefined : COLOURS[role]}
+      color={role === undefined || role === 'dim' ? undefined : COLORS[role]}
       dimColor={role === 'dim'}
       bold={heavy}
     >

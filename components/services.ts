@@ -46,7 +46,7 @@ export type HostProbe =
       ca?: FoundCa;
       arch?: string;
       addresses?: HostAddress[];
-      /** Where etcd comes from there by default. */
+      /** The default source of etcd on this host. */
       etcd?: EtcdSource;
     }
   | {
@@ -54,7 +54,7 @@ export type HostProbe =
       what: string;
       why?: string;
       next: string[];
-      /** It answers, and may let another user in. */
+      /** The host is reachable but refused the login; another user may work. */
       refusesLogin?: boolean;
     };
 
@@ -68,14 +68,14 @@ export interface RunResult {
   summary: string[];
 }
 
-/** What the app leaves for the terminal. */
+/** What is printed or run in the terminal after the app has closed. */
 export interface ExitReport {
   /** Summaries of runs and errors, in order. */
   messages: (string | { error: unknown })[];
   failed?: { error: unknown };
   /** A saved profile whose Vault has to be set up next. */
   prepare?: string;
-  /** What needs the terminal for itself. The app opens again afterwards. */
+  /** A program that needs the terminal. The app opens again afterwards. */
   aside?: { run: 'shell' | 'edit'; name: string };
 }
 
@@ -110,7 +110,7 @@ export interface CertificateFacts {
 /** Written files and a command to test them, or an existing file with other content that was not replaced. */
 export type SaveResult = { files: string[]; testCommand?: string } | { existing: string };
 
-/** Where a running cluster is, as typed. */
+/** The user's input that locates a running cluster. */
 export interface ClusterLogin {
   /** Logins, separated by blanks or commas; one member is enough. */
   hosts: string;
@@ -120,16 +120,16 @@ export interface ClusterLogin {
 
 /** A running cluster that was built by other means. Nothing of it is saved yet. */
 export interface RunningCluster {
-  /** Proposed for its profile. */
+  /** The proposed profile name. */
   name: string;
   members: { name: string; address: string; version: string; service: string; dataDir: string }[];
-  /** Names of further members, which do not serve. */
+  /** Names of other members that are not serving. */
   failed: string[];
   /** What a replay keeps and replaces, a paragraph each. */
   about: string[];
   /** What clients and the administrator will notice, a sentence each. */
   changes: string[];
-  /** @returns the profile's path @throws WizardError for a name that is taken or none */
+  /** @returns the profile's path @throws WizardError if the name is taken or invalid */
   save(name: string): Promise<string>;
 }
 
@@ -176,11 +176,11 @@ export interface AppServices {
   probeAuthority(profile: ProfileFile, interaction: Interaction, signal: AbortSignal): Promise<AuthorityProbe>;
   /** Puts the user's SSH key on hosts that took a password, and makes one if there is none. Never rejects. @returns what was done */
   installLoginKey(hosts: ProfileFile['hosts'], interaction: Interaction): Promise<string>;
-  /** Has this computer renew the certificates. Never rejects. @returns lines for the summary */
+  /** Sets up automatic renewal on this computer. Never rejects. @returns lines for the summary */
   setUpTimer(name: string): Promise<string[]>;
   /** @returns what was removed @throws WizardError */
   removeTimer(name: string): Promise<string[]>;
-  /** What an external CA has signed. @param files separated by commas @throws WizardError for those that cannot be used */
+  /** Imports certificates from an external CA. @param files separated by commas @throws WizardError for unusable files */
   importCertificates(name: string, files: string): Promise<void>;
   /** Shows a plan before hosts are changed. A failed run also resolves. */
   operate(name: string, operation: Operation, run: RunContext): Promise<RunResult>;
@@ -188,7 +188,7 @@ export interface AppServices {
   listSnapshots(name: string): Promise<Proposal[]>;
   /** Reads its keys, and compares them with the cluster's. @throws WizardError for a file that is no snapshot */
   openSnapshot(name: string, file: string): Promise<OpenedSnapshot>;
-  /** What can be checked at once, before it begins. @throws WizardError if it would be refused */
+  /** Quick checks before the operation starts. @throws WizardError if the operation would be refused */
   checkOperation(name: string, operation: Operation): Promise<void>;
   /** @throws WizardError if its etcd cannot be upgraded from here */
   listUpgrades(name: string): Promise<Upgrades>;

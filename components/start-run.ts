@@ -1,4 +1,4 @@
-/** Which service a run screen calls. */
+/** Chooses the service that a run screen calls. */
 import type { RunOptions } from './places.ts';
 import type { PromptQueue } from './prompt-queue.ts';
 import type { RunScreenProps } from './screens/run-screen.tsx';
@@ -20,7 +20,7 @@ export const startRun =
     return draft?.answers.certificates === 'renewed' ? withTimer(services, name, result) : result;
   };
 
-/** After the first run of a cluster whose certificates this computer is to renew. */
+/** Sets up the renewal timer on this computer after a successful first run. */
 async function withTimer(services: AppServices, name: string, result: RunResult): Promise<RunResult> {
   if (result.outcome !== 'healthy') return result;
   return { ...result, summary: [...result.summary, '', ...(await services.setUpTimer(name))] };

@@ -1,4 +1,4 @@
-/** The way from no cluster to a running one, as the head of each of its screens. */
+/** The steps of setting up a cluster, shown as the title of its screens. */
 import { t } from '../src/base/language.ts';
 import { accent, bold, dim, type Line, line, ok, width } from './lines.ts';
 

@@ -4,7 +4,7 @@ import { buildCloneDraft } from '../src/wizard/from-profile.ts';
 import type { WizardDraft } from '../src/wizard/types.ts';
 import type { AppServices } from './services.ts';
 
-/** @returns the answers of a copy of the cluster, and what the user should know before they replace others */
+/** @returns the draft of the clone, and a warning about what it loses or replaces */
 export async function prepareClone(
   services: AppServices,
   name: string,
@@ -29,7 +29,7 @@ export const withDraft = (services: AppServices, draft: WizardDraft): AppService
   loadDraft: () => Promise.resolve(draft),
 });
 
-/** Returns to the answers of a profile that was just saved, and of which nothing was done yet. The next one replaces it. */
+/** Reopens the answers of a profile that was saved but not applied yet. Saving again replaces that profile. */
 export const withSavedDraft = (services: AppServices, draft: WizardDraft, name: string): AppServices => ({
   ...withDraft(services, draft),
   loadWizardContext: async () => {

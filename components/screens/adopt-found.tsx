@@ -15,7 +15,7 @@ import { useTextInput } from '../widgets/text-input.ts';
 
 export interface AdoptFoundProps {
   cluster: RunningCluster;
-  /** @throws WizardError for a name that is taken or none */
+  /** @throws WizardError if the name is taken or invalid */
   onSave(cluster: RunningCluster, name: string): Promise<void>;
   onBack(): void;
 }

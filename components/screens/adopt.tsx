@@ -15,7 +15,7 @@ import { PromptScreen } from './prompt-screen.tsx';
 export interface AdoptProps {
   services: Pick<AppServices, 'readRunningCluster' | 'listProfiles'>;
   prompts: PromptQueue;
-  /** With all profiles that are saved now. */
+  /** Receives the updated list of saved profiles. */
   onAdopted(name: string, profiles: readonly SavedProfile[]): void;
   onBack(): void;
 }
@@ -39,7 +39,7 @@ export function Adopt({ services, prompts, onAdopted, onBack }: AdoptProps): Rea
 }
 
 interface Reading {
-  /** Connected so far; absent if no cluster is being read. */
+  /** The hosts that are connected so far; absent if no cluster is being read. */
   hosts?: readonly string[];
   found?: RunningCluster;
   error?: unknown;

@@ -1,4 +1,4 @@
-/** Asks the user for consent, after a moment to read what it is about. */
+/** Asks for confirmation, which is accepted only after a short reading delay. */
 
 import type { ReactNode } from 'react';
 import { t } from '../../src/base/language.ts';

@@ -65,7 +65,7 @@ export function renderHealthTitle({ title, health, cells, paused, time }: Health
 }
 
 const DOWN = t`✗ down`;
-/** Of the longest one, so that the columns beside it stay where they are when a member goes down. */
+/** Width of the longest role, so that the other columns do not move when a member goes down. */
 export const ROLE_CELLS = Math.max(...[DOWN, ...Object.values(MEMBER_ROLES)].map(width));
 
 /** From this width on, a member's first warning is in its row. */

@@ -127,7 +127,7 @@ function renderDetails(cluster: SavedCluster | undefined, cells: number): Line[]
 /** Shown in the footer. All other keys of the cluster's page work here, too. */
 const HINTS: Partial<Record<string, string>> = { diagnose: t`diagnose`, shell: t`shell`, delete: t`forget` };
 
-/** A damaged profile can be mended or forgotten. */
+/** A damaged profile can only be edited or forgotten. */
 const ON_DAMAGED = ['settings', 'delete'];
 /** Before the first run there is nothing else to act on. */
 const ON_NEW = ['replay', 'settings', 'delete'];

@@ -1,4 +1,4 @@
-/** Has the cluster’s name typed, so that a wrong key or the wrong cluster costs no data. */
+/** Asks the user to type the cluster's name, so that a wrong key or the wrong cluster loses no data. */
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../src/base/language.ts';

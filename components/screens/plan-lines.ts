@@ -31,7 +31,7 @@ import {
 } from '../lines.ts';
 import { getPhase } from './run-progress.ts';
 
-/** Of plan/render.ts, which is loaded when the user opens the first details. */
+/** A function of plan/render.ts, which is loaded when the user first opens details. */
 export type FormatDetails = typeof formatActionDiff;
 
 /** An action or a finding in the list. */
@@ -56,7 +56,7 @@ export interface PlanRows {
   accepted: number;
 }
 
-/** With the reasons and remedies that are otherwise in the details, if the window has room for all of them. */
+/** Includes reasons and remedies in the list if the window has room for all of them. */
 export function renderPlan(plan: Plan, cells: number, rows: number): PlanRows {
   const open = renderEntries(plan, cells, true);
   const lines = flatten([open.stops, [...open.warnings, ...open.others].map((entry) => entry.lines)]);
@@ -105,7 +105,7 @@ function groupActions({ actions }: Plan): Group[] {
   });
 }
 
-/** In a new cluster each host gets the same, which the details list file by file. */
+/** Summarizes the plan of a new cluster, whose hosts all get the same. The details list each file. */
 function summarize(groups: readonly Group[]): Group[] {
   const merged: Group[] = [];
   for (const group of groups) {
@@ -190,7 +190,7 @@ const CHANGE_LABELS: Record<FileChange['change'], string> = {
   mode: t`mode or owner`,
 };
 
-/** Colours a change. Only headings and sentences are wrapped, so that commands and files can be copied. */
+/** Colors a change. Only headings and sentences are wrapped, so that commands and files can be copied. */
 const renderDetails = (texts: readonly string[], cells: number): Line[] =>
   texts.flatMap((text) =>
     /^(?: {2}[^ $]|[\w/])/.test(text) && width(text) + 1 > cells

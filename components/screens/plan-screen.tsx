@@ -17,7 +17,7 @@ import { useReadingDelay } from '../widgets/reading-delay.ts';
 import { useSelect } from '../widgets/select.ts';
 import { type FormatDetails, renderPlan, renderPlanState } from './plan-lines.ts';
 
-/** More hosts are only counted. */
+/** The title names at most this many hosts. */
 const MAX_NAMED = 5;
 
 export interface PlanScreenProps {
@@ -83,7 +83,7 @@ export function PlanScreen({ prompt, onChange }: PlanScreenProps): ReactNode {
         ]
       : [
           { keys: ['escape', 'd', 'enter', 'q'], hint: t`back to the plan`, run: close },
-          // Many remedies are a setting.
+          // Many warnings are resolved by changing a setting.
           toSettings,
           entries.length > 1 && [
             { keys: ['left'], label: '←→', hint: t`previous, next`, run: () => turn(-1) },

@@ -18,7 +18,7 @@ export interface PromptScreenProps {
   prompt: Prompt;
   /** Declines the plan to go back to a question; absent if that is not possible from here. */
   onChange?: (to: QuestionId) => void;
-  /** What the user may agree to with a password, as it is ticked at first. */
+  /** The options that are offered with a password, and their defaults. */
   consent?: PasswordConsent;
   /** Logs in as another user; absent if that is not possible from here. */
   onUser?: (user: string) => void;

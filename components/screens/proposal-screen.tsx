@@ -16,7 +16,7 @@ export interface ProposalScreenProps {
   placeholder: string;
   /** The first one is in the field at the start. */
   proposals: readonly Proposal[];
-  /** Typed before. */
+  /** The value from an earlier visit. */
   initial?: string | undefined;
   /** Below the proposals. */
   hint?: string | undefined;
@@ -27,7 +27,7 @@ export interface ProposalScreenProps {
   onDone(value: string): void;
   /** Footer hint of Enter. */
   verb?: string;
-  /** Another way to go on with the value. */
+  /** A second action for the value, on a key of its own. */
   also?: { hint: string; help: string; run(value: string): void };
   onBack(): void;
 }

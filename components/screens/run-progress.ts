@@ -69,7 +69,7 @@ export class RunProgress {
   readonly proofs = { ok: 0, failed: 0, unchecked: 0 };
   plan: Plan | undefined;
   outcome: Extract<RunEvent, { type: 'finished' }>['outcome'] | undefined;
-  /** As measured by a run without a plan. */
+  /** Progress as reported by a run that has no plan. */
   #share: number | undefined;
 
   /** @param now milliseconds of any clock */

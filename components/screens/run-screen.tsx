@@ -31,7 +31,7 @@ export interface RunScreenProps {
   shouldClose?(result: RunResult): boolean;
   /** Resumes after a failure or a stop; absent if that is not possible. */
   onRetry?(): void;
-  /** Offered in the place of the summary once the cluster is healthy. The summary stays in the terminal. */
+  /** Replaces the summary once the cluster is healthy. The summary is printed in the terminal. */
   next?: readonly NextStep[] | undefined;
 }
 
@@ -196,7 +196,7 @@ function renderSummary(summary: readonly string[], columns: number): Line[] {
   });
 }
 
-/** @param waiting for the user; this time does not count */
+/** @param waiting a prompt is open; the clock stops meanwhile */
 function useRun(start: RunScreenProps['start'], stop: AbortController, waiting: boolean) {
   const [progress] = useState(() => new RunProgress());
   const [, redraw] = useState(0);

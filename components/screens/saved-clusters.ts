@@ -8,7 +8,7 @@ import type { SavedCluster } from './home-lines.ts';
 
 const POLL_INTERVAL_MS = 10_000;
 
-/** State of the home screen to show when the user returns. It is updated then. */
+/** Cached state of the home screen: shown at once when the user returns, then refreshed. */
 export class HomeMemory {
   profiles: readonly SavedProfile[] | undefined;
   readonly statuses = new Map<string, SavedCluster['status']>();
@@ -23,7 +23,7 @@ export class HomeMemory {
     this.chosen = chosen;
   }
 
-  /** It is selected when the user comes back. */
+  /** Selects the cluster for the user's return to the home screen. */
   open(name: string): void {
     this.chosen = name;
     this.unopened.add(name);

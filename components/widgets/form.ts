@@ -25,7 +25,7 @@ export interface FormOptions {
   onEnd(): void;
 }
 
-/** @returns also the index of the focused field and a setter */
+/** @returns the rendered lines, the index of the focused field, and a setter for it */
 export function useForm(
   fields: readonly FormField[],
   { cells, first = 0, verb = t`done`, onChange, onEnd }: FormOptions,

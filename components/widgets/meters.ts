@@ -49,7 +49,7 @@ export function renderGraph(
   });
 }
 
-/** Joins neighbours with the same style, because every span costs an escape sequence. */
+/** Joins neighbors with the same style, because every span costs an escape sequence. */
 function joinRuns(drawn: readonly (string | undefined)[], failed: string): Span[] {
   const spans: Span[] = [];
   let run = '';

@@ -13,7 +13,7 @@ export function CheckQuestion(props: QuestionProps & { check: CaCheck }): ReactN
   const { dispatch, onBack, check } = props;
   const { columns } = useWindowSize();
   const { lines, isRunning } = check;
-  // Before anything is drawn: "not looked at" would be seen for a moment.
+  // Starts before the first frame, so that "Not checked yet" does not flash.
   // biome-ignore lint/correctness/useExhaustiveDependencies: once, when one comes here
   useLayoutEffect(() => check.start(), []);
   const leave = (go: () => void) => () => {

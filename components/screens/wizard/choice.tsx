@@ -34,20 +34,20 @@ export function ChoiceQuestion(props: QuestionProps & { onNames?: (() => void) |
   const choices = question.choices?.(state.answers) ?? [];
   const selectable = listOptional(choices);
   const text = getFieldText(state);
-  /** For a question with several answers. */
-  const ticked = question.kind === 'many' ? listChosen(choices, text) : undefined;
+  /** The checked values of a multi-select question. */
+  const checked = question.kind === 'many' ? listChosen(choices, text) : undefined;
   const [index] = useSelect({
     count: selectable.length,
     initial: selectable.findIndex(({ value }) => value === text),
     verb: t`next`,
-    onChoose: (chosen) => dispatch({ type: 'next', text: ticked === undefined ? selectable[chosen]?.value : text }),
+    onChoose: (chosen) => dispatch({ type: 'next', text: checked === undefined ? selectable[chosen]?.value : text }),
   });
   const pointed = selectable[index];
   useBindings(
-    ticked !== undefined &&
+    checked !== undefined &&
       pointed !== undefined && {
         keys: [' ', 'x'],
-        hint: ticked.includes(pointed) ? t`leave out` : t`choose`,
+        hint: checked.includes(pointed) ? t`leave out` : t`choose`,
         help: t`choose this one, or leave it out`,
         run: () => dispatch({ type: 'type', text: toggleChoice(choices, text, pointed.value) }),
       },
@@ -64,14 +64,14 @@ export function ChoiceQuestion(props: QuestionProps & { onNames?: (() => void) |
   );
   // Required choices come last, because the user cannot change them.
   const options = [...selectable, ...choices.filter(({ isRequired }) => isRequired)].map((choice) => ({
-    head: renderHead(choice, choice === pointed, ticked?.includes(choice)),
+    head: renderHead(choice, choice === pointed, checked?.includes(choice)),
     name: choice === pointed ? bold(choice.label) : choice.label,
     detail: choice.isRequired ? t`${choice.detail} Always.` : choice.detail,
   }));
-  // It explains the default, and would contradict another choice.
-  const isUsual = ticked !== undefined || pointed?.value === question.default(state.answers, state.context);
+  // The hint explains the default, so it is hidden for other choices.
+  const showsHint = checked !== undefined || pointed?.value === question.default(state.answers, state.context);
   const below = [
-    renderBelow(isUsual ? props : { ...props, question: { ...question, hint: () => '' } }, columns),
+    renderBelow(showsHint ? props : { ...props, question: { ...question, hint: () => '' } }, columns),
     props.onNames !== undefined && renderCovered(state.answers, columns),
   ];
   return (
@@ -112,7 +112,7 @@ function renderOptions(options: readonly Option[], cells: number): Rows {
 }
 
 /**
- * Diagram and failure behaviour of the selected choice, in versions from largest to smallest. All choices have the
+ * Diagram and failure behavior of the selected choice, in versions from largest to smallest. All choices have the
  * same height, so that nothing moves.
  */
 function renderPictures(choices: readonly Choice[], index: number, cells: number): Line[][] {

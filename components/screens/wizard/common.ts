@@ -38,7 +38,7 @@ export const renderSanSection = (answers: Answers, cells: number): Rows => [
   renderSanTable(answers, cells),
 ];
 
-/** One line a host, without what every certificate has. */
+/** One line per host, without the names that every certificate has. */
 export const renderCovered = (answers: Answers, cells: number): Rows => [
   BLANK,
   line('   ', dim(t`The certificates cover`)),

@@ -30,7 +30,7 @@ export function HostForm({ hosts, index, field: first, resolvedNames, dispatch, 
     first: HOST_FIELDS.findIndex(({ field }) => field === first),
     onChange: ({ field }, typed, valid) => {
       if (host === undefined || before === undefined) return;
-      // What was typed on the way to an invalid text may have been valid.
+      // A valid prefix of the invalid text may already have been applied.
       const text = valid ? typed : formatHostField({ ...host, [field]: before[field] }, field);
       dispatch({ type: 'editHost', index, field, text });
     },

@@ -46,7 +46,7 @@ export function useProbes(
   const wanted = hosts.map(getProbeKey).join('\n');
   // biome-ignore lint/correctness/useExhaustiveDependencies: `wanted` stands for the hosts
   useEffect(() => {
-    // A half-typed address or login is that of another host or user.
+    // A half-typed address or login would connect to another host or user.
     if (isHeld) return;
     const keys = new Set(hosts.map(getProbeKey));
     for (const [key, controller] of running.current) {

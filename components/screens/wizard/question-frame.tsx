@@ -21,7 +21,7 @@ export interface QuestionProps {
   message: string | undefined;
   /** Result of an earlier step; may be empty. */
   notice: string;
-  /** For all questions. */
+  /** One setting for all questions. */
   isWhyShown: boolean;
   showWhy(shown: boolean): void;
 }

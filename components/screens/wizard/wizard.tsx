@@ -134,7 +134,7 @@ function renderQuestion(
   }
 }
 
-/** The settings belong to the plan. */
+/** Questions that are only reached from the settings count as the plan step. */
 const getStep = ({ id, step }: Question): StepName =>
   id === 'hosts' || id === 'topology' ? id : step === 'authority' || step === 'certificates' ? 'certificates' : 'plan';
 
