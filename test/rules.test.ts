@@ -20,6 +20,7 @@ const MODULES = [
   'src/terminal/',
   'src/hosts/',
   'src/etcd-client/',
+  'src/runtimes/',
   'src/plan/',
   'src/state/',
   'src/ca/',
@@ -55,6 +56,7 @@ const ONLY: [target: string[], modules: string[]][] = [
 const PURE = [
   'src/wizard/',
   'src/plan/',
+  'src/runtimes/',
   'src/etcd/',
   'src/handoff/',
   ...['folder', 'key-text', 'kubernetes', 'plan'].map((part) => `src/keys/${part}.ts`),

@@ -5,7 +5,12 @@
 
 /** How commands get root privileges on a host. */
 export type Privilege = 'root' | 'sudo' | 'sudo-password' | 'doas' | 'none';
-export type InitSystem = 'systemd' | 'openrc' | 'other';
+/** The init systems that can run etcd. */
+export const INIT_NAMES = ['systemd', 'openrc'] as const;
+export type InitName = (typeof INIT_NAMES)[number];
+export type InitSystem = InitName | 'other';
+
+export const isInitName = (name: string | undefined): name is InitName => INIT_NAMES.some((each) => each === name);
 
 export interface FileFact {
   path: string;

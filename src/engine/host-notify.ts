@@ -4,19 +4,19 @@ import { loadCatalogue } from '../base/choose-language.ts';
 import type { HostFacts } from '../base/facts.ts';
 import { speakMeanwhile, t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
+import type { HostTimerFiles } from '../etcd/host-timers.ts';
 import { NOTIFY } from '../etcd/host-timers.ts';
 import { KNOWN_FAULTS } from '../etcd/known-faults-table.ts';
-import { getLayout, listDataFolders } from '../etcd/layout.ts';
 import { listMembers } from '../etcd/members.ts';
 import { renderHeader } from '../etcd/render.ts';
 import { WATCH_SCRIPT } from '../hosts/scripts/watch.ts';
 import type { AlertKind } from '../hosts/scripts/watch-judge.ts';
 import { WATCH_FILE } from '../plan/host-notify.ts';
 import { renderStarter } from '../plan/host-timers.ts';
-import type { HostTimerFiles } from '../plan/types.ts';
 import type { NotifySettings } from '../profile/notify-schema.ts';
 import { describeWay } from '../profile/notify-services.ts';
 import type { Profile } from '../profile/schema.ts';
+import { getLayout, listDataFolders } from '../runtimes/layout.ts';
 
 type Facts = Pick<HostFacts, 'host' | 'init' | 'package' | 'files'>;
 

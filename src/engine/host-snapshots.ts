@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 import type { HostFacts } from '../base/facts.ts';
 import { quote } from '../base/quote.ts';
 import { sha256 } from '../base/sha256.ts';
+import type { HostTimerFiles } from '../etcd/host-timers.ts';
 import { COPIES, type CopySecrets, SNAPSHOTS } from '../etcd/host-timers.ts';
-import { getLayout } from '../etcd/layout.ts';
 import { listMembers } from '../etcd/members.ts';
 import { renderHeader } from '../etcd/render.ts';
 import { COPY_SCRIPT } from '../hosts/scripts/copies.ts';
@@ -12,10 +12,10 @@ import { SNAPSHOT_SCRIPT } from '../hosts/scripts/snapshot-timer.ts';
 import { COPY_FILE, knowsCopySecrets } from '../plan/host-copies.ts';
 import { SAVE_SCRIPT } from '../plan/host-snapshots.ts';
 import { renderStarter } from '../plan/host-timers.ts';
-import type { HostTimerFiles } from '../plan/types.ts';
 import { type CopySettings, describeSshLogin, getRepository, parseCopyPlace } from '../profile/copies-schema.ts';
 import type { Profile } from '../profile/schema.ts';
 import { getSnapshotFolder, getSnapshotInterval, type SnapshotSettings } from '../profile/snapshots-schema.ts';
+import { getLayout } from '../runtimes/layout.ts';
 
 type Facts = Pick<HostFacts, 'host' | 'init' | 'package' | 'files'>;
 

@@ -3,7 +3,6 @@
 import type { WizardError } from '../base/errors.ts';
 import type { CaSource } from '../ca/types.ts';
 import type { CopySecrets } from '../etcd/host-timers.ts';
-import type { Embedded } from '../etcd/layout.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority, TlsCredentials } from '../pki/types.ts';
 import type { Allowed } from '../plan/allowed.ts';
@@ -14,6 +13,7 @@ import type { Interaction } from '../plan/interaction.ts';
 import type { OperationPlan } from '../plan/operation.ts';
 import type { Action, ActionOf, Plan } from '../plan/types.ts';
 import type { Profile, ProfileHost } from '../profile/schema.ts';
+import type { Embedded } from '../runtimes/layout.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { RunId } from '../state/run-id.ts';
 import type { ServiceControl } from './apply/service.ts';

@@ -3,10 +3,11 @@
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { forEachHost } from '../base/parallel.ts';
-import { getLayout } from '../etcd/layout.ts';
-import { getServiceCommands, toRootCommands } from '../hosts/service-commands.ts';
+import { toRootCommands } from '../hosts/service-commands.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { describeMissingStart, listBootServices } from '../plan/boot.ts';
+import { getInit } from '../runtimes/init.ts';
+import { getLayout } from '../runtimes/layout.ts';
 import SCRIPT from './check-boot.sh';
 import type { ConvergeOptions } from './options.ts';
 
@@ -17,7 +18,7 @@ export async function verifyBoot(
 ): Promise<void> {
   const { adopted } = await state.read();
   await forEachHost([...transports], async ([host, transport]) => {
-    const { init = 'systemd' } = transport;
+    const { init } = transport;
     const layout = getLayout(profile, { name: host, init });
     const former = adopted?.[host]?.service;
     if (former !== undefined && former !== layout.serviceName) return;
@@ -32,7 +33,7 @@ export async function verifyBoot(
       host,
       step: 'proof',
       why: t`The cluster works, and would be without it after a power cut.`,
-      next: [t`On that host:`, ...toRootCommands(transport, missing.map(getServiceCommands(init).enable))],
+      next: [t`On that host:`, ...toRootCommands(transport, missing.map(getInit(init).enable))],
     });
   });
 }

@@ -45,3 +45,10 @@ export const NOTIFY = {
   memory: `/run/${watch.unit}`,
   starters: { ...watch.starters, alpine: `/etc/periodic/15min/${watch.unit}`, cron: `/etc/cron.d/${watch.unit}` },
 } satisfies HostTimer;
+
+/** Root's files by which a host does something by itself. */
+export interface HostTimerFiles {
+  files: { path: string; text: string; mode: number }[];
+  /** Commands that start the timer. */
+  start: string[];
+}

@@ -22,3 +22,19 @@ export const toFlagOfVariable = (variable: string): string =>
 /** Settings by flag, as etcd's variables. */
 export const toVariables = (settings: Readonly<Record<string, string>>): Record<string, string> =>
   Object.fromEntries(Object.entries(settings).map(([flag, value]) => [toVariableName(flag), value]));
+
+/** @returns the flags of a command line as etcd's variables, the last value of each */
+export function parseFlagVariables(argv: readonly string[]): Record<string, string> {
+  return Object.fromEntries(
+    argv.flatMap((word) => {
+      const [, flag, value] = /^--?([a-z][a-z0-9-]*)=(.*)$/s.exec(word) ?? [];
+      return flag === undefined ? [] : [[toVariableName(flag), value ?? '']];
+    }),
+  );
+}
+
+/** Since etcd 3.4. On the peer port both ends of a connection check the name (client/pkg/transport, TLSInfo.baseConfig). */
+export const ALLOWED_NAME_FLAGS = {
+  client: 'client-cert-allowed-hostname',
+  peer: 'peer-cert-allowed-hostname',
+} as const;

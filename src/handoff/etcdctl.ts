@@ -3,8 +3,8 @@
 import { t } from '../base/language.ts';
 import { quote, quoteAll } from '../base/quote.ts';
 import { quoteForPowerShell } from '../base/system.ts';
-import { getLayout } from '../etcd/layout.ts';
 import { compareVersions } from '../etcd/versions.ts';
+import { getLayout } from '../runtimes/layout.ts';
 import type { ClientFiles, HandoffInput, Rendered } from './types.ts';
 
 export function renderEtcdctl(input: HandoffInput<'etcdctl'>): Rendered {

@@ -3,8 +3,8 @@
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { t } from '../base/language.ts';
-import { getLayout, type Layout, MANIFESTS } from '../etcd/layout.ts';
 import { compareVersions, KUBEADM_MINIMUM } from '../etcd/versions.ts';
+import { getLayout, type Layout, MANIFESTS } from '../runtimes/layout.ts';
 import { getInstallPlace, listFileNotes } from './places.ts';
 import type { HandoffInput, Rendered } from './types.ts';
 

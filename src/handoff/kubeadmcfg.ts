@@ -5,11 +5,11 @@
 import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
-import { buildMemberSettings } from '../etcd/config.ts';
 import { buildKubeadmSettings } from '../etcd/kubeadm-settings.ts';
-import { getLayout } from '../etcd/layout.ts';
-import { getEtcdImage } from '../etcd/static-pod.ts';
 import type { Profile } from '../profile/schema.ts';
+import { getLayout } from '../runtimes/layout.ts';
+import { buildMemberSettings } from '../runtimes/settings.ts';
+import { getEtcdImage } from '../runtimes/static-pod/manifest.ts';
 
 export type KubeadmApi = 'v1beta4' | 'v1beta3';
 

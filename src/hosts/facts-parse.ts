@@ -1,6 +1,7 @@
 /** Turns the output of the facts script into HostFacts. Skips unreadable lines. Pure. */
 import { isUtf8 } from 'node:buffer';
 import type { DataDirFact, FactQuestions, FileFact, HostFacts, Privilege, ServiceFact } from '../base/facts.ts';
+import { isInitName } from '../base/facts.ts';
 import type { FactRecord } from './facts-lines.ts';
 import {
   listLines,
@@ -61,7 +62,7 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     bootedAt: uptime ? Math.round(context.hostNow - Number(uptime) * 1000) : undefined,
     userlandBits: field('bits') === '32' ? 32 : 64,
     packageArch: field('package', 1),
-    init: init === 'systemd' || init === 'openrc' ? init : 'other',
+    init: isInitName(init) ? init : 'other',
     clock: {
       ...context.clock,
       synchronised: synchronised ? synchronised === 'yes' : undefined,

@@ -6,7 +6,7 @@ import { t } from '../base/language.ts';
 import { planAction } from './action.ts';
 import { listTrustFiles } from './adopted.ts';
 import { hasOldTrust } from './files.ts';
-import { buildFilesAction, getStartCommands } from './host-actions.ts';
+import { buildFilesAction } from './host-actions.ts';
 import { joinPem } from './rotation.ts';
 import type { Action, FileChange } from './types.ts';
 import { type ClusterView, type HostView, isRunning } from './view.ts';
@@ -31,7 +31,7 @@ export function planFormerTrust(cluster: ClusterView, view: HostView): Action[] 
     ...planAction('restart', name, {
       title: t`restart the member`,
       why: t`The trusted CA is read at start only.`,
-      commands: getStartCommands(layout, isRunning(view)),
+      commands: view.runtime.listStartCommands(layout, isRunning(view)),
       wasRunning: isRunning(view),
     }),
   ];

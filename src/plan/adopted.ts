@@ -6,12 +6,13 @@
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { quoteAll } from '../base/quote.ts';
-import { listDataFolders } from '../etcd/layout.ts';
 import { normalizeUrl } from '../etcd/members.ts';
-import { getOpenrcField, getServiceCommands } from '../hosts/service-commands.ts';
+import { getInit } from '../runtimes/init.ts';
+import { listDataFolders } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import type { AdoptedMember, ControllerState } from './controller-state.ts';
-import { getAsidePath, listDropIns } from './foreign.ts';
+import { getAsidePath } from './foreign.ts';
+import { describeServiceStop } from './retire.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
@@ -39,13 +40,12 @@ export const learnsTrustOnly = ({ input: { state } }: Pick<ClusterView, 'input'>
  * etcd writes no further file as the former user.
  */
 export function planConversion({ input }: ClusterView, view: HostView): Action[] {
-  const { name, former, layout, process, facts } = view;
+  const { name, former, layout, runtime, process, facts } = view;
   const { serviceName } = layout;
-  if (former === undefined || serviceName === undefined || layout.kind === 'static-pod') return [];
-  const commands = getServiceCommands(facts.init);
+  if (former === undefined || serviceName === undefined || runtime.hasAgent) return [];
+  const init = getInit(facts.init);
   const other = former.service === serviceName ? undefined : former.service;
-  const stop = facts.init === 'openrc' ? `rc-service ${serviceName} stop` : `systemctl stop ${serviceName}.service`;
-  const dropIns = listDropIns(view).flatMap((from) => {
+  const dropIns = view.runtime.listOverrides(view).flatMap((from) => {
     const to = getAsidePath(view, from, input.stamp);
     return planAction('move-aside', name, {
       id: `move-aside:${name}:${from}`,
@@ -62,11 +62,9 @@ export function planConversion({ input }: ClusterView, view: HostView): Action[]
       ? []
       : planAction('stop-foreign', name, {
           id: `stop-member:${name}:${other}`,
-          title: t`stop ${commands.label(other)}; ${commands.label(serviceName)} takes its place`,
+          title: t`stop ${init.label(other)}; ${init.label(serviceName)} takes its place`,
           why: t`The member goes on with the same data under the new service.`,
-          commands: commands.disable(other),
-          service: facts.init === 'openrc' ? other : `${other}.service`,
-          ...getOpenrcField(facts.init),
+          ...describeServiceStop(init, other),
         })),
     ...(process?.user === 'etcd'
       ? []
@@ -75,7 +73,7 @@ export function planConversion({ input }: ClusterView, view: HostView): Action[]
           title: t`${other === undefined ? t`stop the member and ` : ''}give its data to the user etcd`,
           why: t`${process === undefined ? t`It may have run as another user` : t`It runs as ${process.user}`}; etcd gets a user of its own.`,
           commands: [
-            ...(other === undefined ? [stop] : []),
+            ...(other === undefined ? [init.start(serviceName, 'stop')] : []),
             `chown -hR etcd:etcd ${quoteAll(listDataFolders(layout))}`,
           ],
         })),

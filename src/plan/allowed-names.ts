@@ -3,8 +3,9 @@
  * in one run: a member restarted with the flag refuses every member whose certificate lacks the name, and the cluster loses its
  * quorum. So a new name goes into the certificates first and into the flag with the next run. Removal goes the other way round.
  */
-import { ALLOWED_NAME_FLAGS, type AllowedNames } from '../etcd/config.ts';
-import { toVariableName } from '../etcd/setting.ts';
+
+import { ALLOWED_NAME_FLAGS, toVariableName } from '../etcd/setting.ts';
+import type { AllowedNames } from '../runtimes/settings.ts';
 import { type ClusterView, type HostView, inspectFile, tryInspect } from './view.ts';
 
 export type GuardedPort = keyof typeof ALLOWED_NAME_FLAGS;

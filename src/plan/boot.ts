@@ -3,26 +3,22 @@
 import type { HostFacts } from '../base/facts.ts';
 import { t } from '../base/language.ts';
 import { NOTIFY, RENEWAL, SNAPSHOTS } from '../etcd/host-timers.ts';
-import type { Layout } from '../etcd/layout.ts';
-import { getServiceCommands, toRootCommands } from '../hosts/service-commands.ts';
+import { toRootCommands } from '../hosts/service-commands.ts';
 import type { Profile } from '../profile/schema.ts';
+import { getRuntime } from '../runtimes/index.ts';
+import { getInit } from '../runtimes/init.ts';
+import type { Layout } from '../runtimes/layout.ts';
 import { warn } from './finding.ts';
 import type { Check } from './preflight/check.ts';
 import { isSetUp, readLastResult } from './timer-result.ts';
 
-/** Its member's service, and systemd's timers. Under OpenRC cron starts what lies in its folder. */
-export const listBootServices = (
-  { snapshots, notify, ca }: Profile,
-  { kind, serviceName }: Pick<Layout, 'kind' | 'serviceName'>,
-): string[] =>
-  serviceName === undefined
-    ? []
-    : [
-        serviceName,
-        ...(snapshots && kind !== 'openrc' ? [`${SNAPSHOTS.unit}.timer`] : []),
-        ...(notify && kind !== 'openrc' ? [`${NOTIFY.unit}.timer`] : []),
-        ...(ca.vault?.renewOnHosts && kind !== 'openrc' ? [`${RENEWAL.unit}.timer`] : []),
-      ];
+/** The member's service, and those of the timers that the profile asks for. */
+export function listBootServices({ snapshots, notify, ca }: Profile, layout: Layout): string[] {
+  if (layout.serviceName === undefined) return [];
+  const timers = [snapshots && SNAPSHOTS, notify && NOTIFY, ca.vault?.renewOnHosts && RENEWAL];
+  const { init } = getRuntime(layout);
+  return [layout.serviceName, ...timers.flatMap((timer) => (timer && init.getTimerService(timer)) || [])];
+}
 
 export const describeMissingStart = (host: string, services: string): string =>
   t`${host} does not start ${services} at boot.`;
@@ -40,7 +36,7 @@ export const checkBoot: Check = ({ input: { profile, allowed }, hosts }) =>
       (each) => facts.services[each]?.enabled === false && !isExpected(facts, each),
     );
     if (!hasStarted || former || missing.length === 0) return [];
-    const { enable } = getServiceCommands(facts.init);
+    const { enable } = getInit(facts.init);
     return warn('not-at-boot', [name], {
       what: describeMissingStart(name, missing.join(', ')),
       why: missing.includes(layout.serviceName ?? '')

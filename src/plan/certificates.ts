@@ -3,10 +3,10 @@
 import type { FileFact } from '../base/facts.ts';
 import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { getPairPaths } from '../etcd/layout.ts';
 import { countDaysLeft, isRenewalDue } from '../pki/expiry.ts';
 import type { CertificateInfo, LeafSpec } from '../pki/types.ts';
 import { hasOwnAuthority } from '../profile/authority.ts';
+import { getPairPaths } from '../runtimes/layout.ts';
 import { listEffectiveNames } from './allowed-names.ts';
 import type { RequestRecord } from './controller-state.ts';
 import type { PlanInput } from './input.ts';

@@ -1,8 +1,8 @@
 /** Members of earlier releases kept their whole history: a replay has them compact it from now on. */
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { getDefaultCompaction } from '../etcd/config.ts';
 import type { Setting } from '../etcd/setting.ts';
+import { getDefaultCompaction } from '../runtimes/settings.ts';
 import { type Findings, note } from './finding.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';

@@ -1,10 +1,10 @@
 /** Lists every certificate of a cluster with its expiry, from the hosts' files, else from the controller's records. Pure. */
 
 import type { HostFacts } from '../base/facts.ts';
-import { getLayout, getPairPaths } from '../etcd/layout.ts';
 import { countDaysLeft, getValidity, isRenewalDue } from '../pki/expiry.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
 import type { Profile } from '../profile/schema.ts';
+import { getLayout, getPairPaths } from '../runtimes/layout.ts';
 import type { ControllerState } from './controller-state.ts';
 import { listLeafSpecs } from './leaves.ts';
 import { tryInspect } from './view.ts';

@@ -5,8 +5,9 @@ import type { FileFact } from '../base/facts.ts';
 import { formatMode } from '../base/file-mode.ts';
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
-import { type FolderSpec, getPairPaths, type Ownership } from '../etcd/layout.ts';
 import type { LeafSpec } from '../pki/types.ts';
+import { type FolderSpec, getPairPaths, type Ownership } from '../runtimes/layout.ts';
+import type { HostText } from '../runtimes/types.ts';
 import { listProgramChanges } from './archive-actions.ts';
 import { checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
 import { canStop, getServiceName, listConflictingFolders, mustStopFormer } from './foreign.ts';
@@ -14,7 +15,7 @@ import { listExpiredKeys } from './replaced-keys.ts';
 import { getPair, getPendingKeyPath, hasExternalCa } from './requests.ts';
 import { changesDisksOnly, listRestartReasons } from './restart.ts';
 import { planRevocationList } from './revocation.ts';
-import { type HostText, renderHostTexts } from './texts.ts';
+import { renderHostTexts } from './texts.ts';
 import type { Content, FileChange } from './types.ts';
 import { type ClusterView, type HostView, hasFormerCa, hasTrustedCa, isRunning } from './view.ts';
 
@@ -55,7 +56,7 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   });
   // Stopping a foreign etcd also disables its service, which may have the same name as ours.
   const disabled =
-    (mustStopFormer(view) && layout.kind !== 'static-pod') ||
+    (mustStopFormer(view) && !view.runtime.hasAgent) ||
     view.foreign.some((process) => canStop(view, process) && getServiceName(process) === layout.serviceName);
   const enable = !renews && layout.serviceName !== undefined && (view.service?.enabled !== true || disabled);
   const files = [...certificates.files, ...texts];

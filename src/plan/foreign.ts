@@ -1,7 +1,7 @@
 /** Recognizes etcd processes and data on a host that do not belong to the cluster. */
 import { posix } from 'node:path';
 import type { EtcdProcess } from '../base/facts.ts';
-import { listDataFolders, PACKAGE_DATA_DIR } from '../etcd/layout.ts';
+import { listDataFolders, PACKAGE_DATA_DIR } from '../runtimes/layout.ts';
 import type { HostView } from './view.ts';
 
 /** The service that runs a process, without suffix; undefined if it has no service of its own. */
@@ -45,19 +45,15 @@ export function isPackageDefault(process: EtcdProcess): boolean {
 /** This run may stop the package's default member, and any other etcd only on hosts named with --take-over. */
 export const canStop = (view: HostView, process: EtcdProcess): boolean =>
   getServiceName(process) === undefined
-    ? view.returns && view.layout.kind === 'static-pod' && process.dataDir === view.layout.dataDir
+    ? view.returns && view.runtime.hasAgent && process.dataDir === view.layout.dataDir
     : isPackageDefault(process) || view.takeOver;
 
 /**
  * A removed member ends by itself, and its service manager starts it again and again. If its data were moved aside meanwhile, it would
  * write new data under its old identity.
  */
-export const mustStopFormer = ({ returns, formerService, layout, facts, service }: HostView): boolean =>
-  returns &&
-  (formerService !== undefined ||
-    (layout.kind === 'static-pod'
-      ? facts.files[layout.confFile] !== undefined
-      : service !== undefined && !['inactive', 'failed'].includes(service.active)));
+export const mustStopFormer = (view: HostView): boolean =>
+  view.returns && (view.formerService !== undefined || view.runtime.isStarted(view));
 
 /** True if another etcd's data is in our data directory. */
 export const isConflicting = ({ layout }: HostView, folder: string): boolean =>
@@ -83,10 +79,3 @@ export function listConflictingFolders(view: HostView): string[] {
   );
   return [...new Set([...others, ...listLeftoverFolders(view)])];
 }
-
-/** Foreign drop-ins beside our unit; those of the distribution are elsewhere. Only plain names, since they go into commands. */
-const DROP_IN = /^\/(?:etc|run)\/systemd\/system(?:\.control)?\/[\w@.-]+\.service\.d\/[\w@.+-]+\.conf$/;
-
-/** Foreign drop-ins of the member's unit. */
-export const listDropIns = ({ layout, service }: HostView): string[] =>
-  layout.kind === 'systemd' ? (service?.fragment ?? '').split(' ').filter((path) => DROP_IN.test(path)) : [];

@@ -2,9 +2,9 @@ import { posix } from 'node:path';
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { quote, quoteAll } from '../base/quote.ts';
-import { type Layout, listDataFolders } from '../etcd/layout.ts';
 import { getEtcdPackages } from '../etcd/packages.ts';
-import { getOpenrcField, getServiceCommands } from '../hosts/service-commands.ts';
+import { getInit, toInitField } from '../runtimes/init.ts';
+import { listDataFolders } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import { planConversion } from './adopted.ts';
 import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnToPackage } from './archive-actions.ts';
@@ -15,7 +15,8 @@ import { withTools } from './host-packages.ts';
 import { planHostRenewal } from './host-renewal.ts';
 import { planHostSnapshots } from './host-snapshots.ts';
 import type { OperationPlan } from './operation.ts';
-import { planFormerStop } from './retire.ts';
+import { listWrittenFiles } from './restart.ts';
+import { describeServiceStop, planFormerStop } from './retire.ts';
 import { findSlowestRoute } from './round-trip.ts';
 import type { Action, FileChange } from './types.ts';
 import { type ClusterView, type HostView, isRunning } from './view.ts';
@@ -75,7 +76,7 @@ export function planInstallation(view: HostView): Action[] {
       reinstalls: true,
       ...getManagerField(manager),
     });
-  const systemd = view.facts.init !== 'openrc';
+  const hold = getInit(view.facts.init).packageHold;
   return planAction('install-package', view.name, {
     title:
       view.version === undefined
@@ -83,13 +84,9 @@ export function planInstallation(view: HostView): Action[] {
         : view.upgradesPackage
           ? t`upgrade ${formatList(packages)} to ${view.version}`
           : t`install ${formatList(packages)} ${view.version}`,
-    why: view.upgradesPackage
-      ? t`${view.facts.etcd?.version ?? t`An older version`} is there.`
-      : systemd
-        ? t`etcd is not installed there; its service is masked meanwhile, so that the package’s default member never starts.`
-        : t`etcd is not installed there; the package’s default member is kept from starting.`,
+    why: view.upgradesPackage ? t`${view.facts.etcd?.version ?? t`An older version`} is there.` : hold.why,
     commands: [
-      ...(systemd && !view.upgradesPackage ? ['systemctl mask --runtime etcd.service'] : []),
+      ...(view.upgradesPackage ? [] : hold.commands),
       ...(view.version === undefined ? [refresh] : []),
       `${view.upgradesPackage ? upgrade : install} ${packages.join(' ')}`,
     ],
@@ -103,7 +100,7 @@ const getManagerField = (manager: string) => (manager === 'apk' || manager === '
 /** Preflight has stopped for every foreign etcd but the package's default member and those on hosts named with --take-over. */
 function planTakeover({ input }: ClusterView, view: HostView): Action[] {
   const { name, foreign, layout, facts } = view;
-  const commands = getServiceCommands(view.facts.init);
+  const init = getInit(facts.init);
   const { serviceName = '' } = layout;
   const before = view.formerService ?? serviceName;
   const former = mustStopFormer(view)
@@ -118,11 +115,9 @@ function planTakeover({ input }: ClusterView, view: HostView): Action[] {
     ...services.flatMap((service) =>
       planAction('stop-foreign', name, {
         id: `stop-foreign:${name}:${service}`,
-        title: t`stop the etcd that is there (${commands.label(service)}); its data is kept`,
+        title: t`stop the etcd that is there (${init.label(service)}); its data is kept`,
         why: t`It holds the ports and the name of the service.`,
-        commands: commands.disable(service),
-        service: view.facts.init === 'openrc' ? service : `${service}.service`,
-        ...getOpenrcField(view.facts.init),
+        ...describeServiceStop(init, service),
       }),
     ),
     ...moves.flatMap(({ from, to }) =>
@@ -139,14 +134,13 @@ function planTakeover({ input }: ClusterView, view: HostView): Action[] {
 }
 
 /** The package creates the user itself. */
-function planUser({ name, facts, layout, needsPackage }: HostView): Action[] {
+function planUser({ name, facts, layout, runtime, needsPackage }: HostView): Action[] {
   if (layout.kind === 'embedded' || facts.etcdUser || needsPackage) return [];
   return planAction('ensure-user', name, {
     title: t`add the system user etcd`,
-    why:
-      layout.kind === 'static-pod'
-        ? t`The data belongs to a user of its own; the container runs as root.`
-        : t`etcd runs as a user of its own.`,
+    why: runtime.runsImage
+      ? t`The data belongs to a user of its own; the container runs as root.`
+      : t`etcd runs as a user of its own.`,
     commands:
       facts.package.manager === 'apk'
         ? ['addgroup -S etcd', 'adduser -S -D -H -s /sbin/nologin -G etcd etcd']
@@ -155,10 +149,9 @@ function planUser({ name, facts, layout, needsPackage }: HostView): Action[] {
 }
 
 /** etcd's first start makes the folder of a separate log by renaming another one beside it. */
-function planLogParent({ name, hasStarted, layout, facts }: HostView): Action[] {
-  const { kind, walDir } = layout;
-  if (hasStarted || walDir === undefined || kind === 'static-pod' || !listDataFolders(layout).includes(walDir))
-    return [];
+function planLogParent({ name, hasStarted, layout, runtime, facts }: HostView): Action[] {
+  const { walDir } = layout;
+  if (hasStarted || walDir === undefined || runtime.runsImage || !listDataFolders(layout).includes(walDir)) return [];
   const folder = posix.dirname(walDir);
   const { owner, group, mode = 0 } = facts.files[folder] ?? {};
   const isWritable =
@@ -173,7 +166,7 @@ function planLogParent({ name, hasStarted, layout, facts }: HostView): Action[] 
 }
 
 export function buildFilesAction(
-  { name, layout, facts }: HostView,
+  { name, layout, runtime, facts }: HostView,
   { files, reasons, folders = [], leaves = [], enable = false, whileStopped, expiredKeys = [] }: HostFiles,
 ): Action[] {
   if (reasons.length === 0) return [];
@@ -197,7 +190,7 @@ export function buildFilesAction(
     why: `${reasons.join('; ')}.`,
     commands: [
       ...(relabel.length > 0 ? [`restorecon -R ${relabel.join(' ')}`] : []),
-      ...getFileCommands(layout, enable, written),
+      ...runtime.listPostWriteCommands(layout, { written: listWrittenFiles(files), enable }),
       ...expiredKeys.map((path) => quoteAll(['rm', path])),
     ],
     ...(expiredKeys.length > 0 && { expiredKeys }),
@@ -209,7 +202,7 @@ export function buildFilesAction(
       versioned: { folder: switched.path, mode: switched.mode, owner: switched.owner, group: switched.group },
     }),
     enable,
-    ...getOpenrcField(layout.kind === 'openrc' ? 'openrc' : 'systemd'),
+    ...toInitField(runtime.init),
     ...(whileStopped && { whileStopped }),
   });
 }
@@ -218,34 +211,6 @@ export function buildFilesAction(
 function listOutermostPaths(made: readonly { path: string }[]): string[] {
   const paths = [...new Set(made.map(({ path }) => path))];
   return paths.filter((path) => !paths.some((each) => path.startsWith(`${each}/`)));
-}
-
-/** Commands that run after the files are written. */
-function getFileCommands(
-  { kind, serviceName, unitFile, waitingFile, confFile, kubelet }: Layout,
-  enable: boolean,
-  written: readonly FileChange[],
-): string[] {
-  if (serviceName === undefined) return [];
-  if (kind === 'openrc') return enable ? [getServiceCommands('openrc').enable(serviceName)] : [];
-  const toKubelet = written.some(({ path }) => path === kubelet?.configFile || path === kubelet?.dropIn);
-  return [
-    ...(waitingFile !== undefined && written.some(({ path }) => path === confFile)
-      ? [`# ${confFile} waits as ${waitingFile} until the member is started`]
-      : []),
-    ...(enable || toKubelet || written.some(({ path }) => path === unitFile) ? ['systemctl daemon-reload'] : []),
-    ...(enable ? [`systemctl enable ${serviceName}.service`] : []),
-    ...(toKubelet ? [`systemctl restart ${serviceName}.service`] : []),
-  ];
-}
-
-/** Commands that start or restart a member, as a user would type them. */
-export function getStartCommands({ kind, serviceName, waitingFile, confFile }: Layout, running: boolean): string[] {
-  if (waitingFile !== undefined)
-    return [...(running ? [`mv ${confFile} ${waitingFile}`] : []), `mv ${waitingFile} ${confFile}`];
-  return serviceName === undefined
-    ? []
-    : [getServiceCommands(kind === 'openrc' ? 'openrc' : 'systemd').start(serviceName, running ? 'restart' : 'start')];
 }
 
 /** The disk is measured once, before the cluster is created. */
@@ -271,7 +236,7 @@ export function planStart(
   const { name, layout } = view;
   const running = isRunning(view);
   if (running && restart.length === 0) return [];
-  const commands = getStartCommands(layout, running);
+  const commands = view.runtime.listStartCommands(layout, running);
   const change = findVersionChange(view);
   const upgrade = change && { version: change.to };
   if (state === 'running' || running)

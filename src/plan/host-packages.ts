@@ -6,6 +6,7 @@ import { t } from '../base/language.ts';
 import { getEtcdPackages } from '../etcd/packages.ts';
 import { parseCopyPlace } from '../profile/copies-schema.ts';
 import type { Profile } from '../profile/schema.ts';
+import { getInit } from '../runtimes/init.ts';
 import { planAction } from './action.ts';
 import { COPY_FILE } from './host-copies.ts';
 import type { Action } from './types.ts';
@@ -45,8 +46,8 @@ export function listToolPaths(profile: Profile): string[] {
 }
 
 function listTools(profile: Profile, { init, package: { manager } }: HostFacts, action: Action): Tool[] {
-  // systemd has its own timers, and Alpine's BusyBox includes cron.
-  const cron: Tool[] = init === 'openrc' && manager === 'apt' ? ['cron'] : [];
+  // Alpine's BusyBox includes cron.
+  const cron: Tool[] = getInit(init).needsCron && manager === 'apt' ? ['cron'] : [];
   if (action.kind === 'host-notify') return [...ALERT_TOOLS, ...cron];
   if (action.kind === 'host-renewal') return [...RENEWAL_TOOLS, ...cron];
   if (action.kind !== 'host-snapshots') return [];

@@ -64,10 +64,10 @@ export function planHostSnapshots(cluster: ClusterView, view: HostView): Action[
 const NEEDS_ETCDUTL = '3.6.0';
 
 /** Releases of etcd and its images bring etcdutl; of Alpine's packages only a later one does, and others are known once installed. */
-function lacksEtcdutl({ layout, archive, version, needsPackage, facts }: HostView): boolean {
+function lacksEtcdutl({ runtime, archive, version, needsPackage, facts }: HostView): boolean {
   const { manager, optional } = facts.package;
   return (
-    layout.kind !== 'static-pod' &&
+    !runtime.runsImage &&
     archive === undefined &&
     version !== undefined &&
     compareVersions(version, NEEDS_ETCDUTL) >= 0 &&

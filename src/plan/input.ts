@@ -1,15 +1,15 @@
 /** Everything that a plan is computed from. Pure data; nothing secret in it. */
 import type { HostFacts } from '../base/facts.ts';
-import type { Embedded } from '../etcd/layout.ts';
+import type { HostTimerFiles } from '../etcd/host-timers.ts';
 import type { EtcdMember } from '../etcd/members.ts';
 import type { EtcdUsers } from '../etcd/users.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
 import type { ReleasedArch } from '../profile/releases.ts';
 import type { KeyAlgorithm, Profile, ProfileHost } from '../profile/schema.ts';
+import type { Embedded } from '../runtimes/layout.ts';
 import type { Allowed } from './allowed.ts';
 import type { ControllerState } from './controller-state.ts';
 import type { PreflightFinding } from './finding.ts';
-import type { HostTimerFiles } from './types.ts';
 
 export interface PlanInput {
   profile: Profile;

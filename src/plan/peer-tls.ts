@@ -15,7 +15,7 @@ import { planAction } from './action.ts';
 import { mayServePlain } from './adopted.ts';
 import type { Findings } from './finding.ts';
 import { note } from './finding.ts';
-import { buildFilesAction, getStartCommands } from './host-actions.ts';
+import { buildFilesAction } from './host-actions.ts';
 import type { PlanInput } from './input.ts';
 import { renderHostTexts } from './texts.ts';
 import type { Action, FileChange } from './types.ts';
@@ -78,7 +78,7 @@ function planMemberSwitch(cluster: ClusterView, view: HostView, member: EtcdMemb
     ...planAction('restart', name, {
       title: t`restart the member`,
       why: t`What it listens with is read at start only. The next member follows when all are well again.`,
-      commands: getStartCommands(layout, true),
+      commands: view.runtime.listStartCommands(layout, true),
       wasRunning: true,
     }),
   ];

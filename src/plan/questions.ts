@@ -2,15 +2,6 @@
 import { posix } from 'node:path';
 import type { FactQuestions } from '../base/facts.ts';
 import { unique } from '../base/unique.ts';
-import { NODE_CONFIG, RUNTIME_SOCKETS } from '../etcd/kubelet.ts';
-import {
-  type Embedded,
-  getRestoredMark,
-  type Layout,
-  listDataFolders,
-  listPossibleLayouts,
-  PACKAGE_DATA_DIR,
-} from '../etcd/layout.ts';
 import { PACKAGE_FOLDER } from '../etcd/packages.ts';
 import {
   CURRENT,
@@ -23,6 +14,15 @@ import {
   parseReleaseName,
 } from '../etcd/release.ts';
 import type { Profile } from '../profile/schema.ts';
+import { getRuntime } from '../runtimes/index.ts';
+import {
+  type Embedded,
+  getRestoredMark,
+  type Layout,
+  listDataFolders,
+  listPossibleLayouts,
+  PACKAGE_DATA_DIR,
+} from '../runtimes/layout.ts';
 import { listTrustFiles } from './adopted.ts';
 import { getArchiveSource } from './archive.ts';
 import { listBootServices } from './boot.ts';
@@ -70,18 +70,15 @@ function listQuestions(profile: Profile, layouts: readonly Layout[]): FactQuesti
     ...new Set(layouts.flatMap(pick).filter((path) => path !== undefined)),
   ];
   const onHost = layouts.some(({ kind }) => kind !== 'embedded');
-  const isPod = layouts.some(({ kind }) => kind === 'static-pod');
-  const fromArchive = onHost && !isPod && profile.etcd.install === 'archive';
+  const needsProgram = onHost && !layouts.some((layout) => getRuntime(layout).runsImage);
+  const fromArchive = needsProgram && profile.etcd.install === 'archive';
   const names = onHost ? unique(profile.hosts.flatMap(({ dnsNames }) => dnsNames)) : [];
   const pairs = each((layout) => Object.keys(layout.certificates));
   return {
     files: [
       ...each((layout) => [
         layout.confFile,
-        layout.unitFile,
-        layout.waitingFile,
-        layout.openrc?.settingsFile,
-        ...(layout.kubelet ? [layout.kubelet.configFile, layout.kubelet.dropIn, NODE_CONFIG, ...RUNTIME_SOCKETS] : []),
+        ...getRuntime(layout).listInspectedFiles(layout),
         layout.trust.client,
         layout.trust.peer,
         layout.revocations,
@@ -121,13 +118,13 @@ function listQuestions(profile: Profile, layouts: readonly Layout[]): FactQuesti
       '/',
       ...listDataFolders(layout),
       posix.dirname(layout.confFile),
-      ...(fromArchive ? [PROGRAM_FOLDER, LINK_FOLDER] : onHost && !isPod ? [PACKAGE_FOLDER] : []),
+      ...(fromArchive ? [PROGRAM_FOLDER, LINK_FOLDER] : needsProgram ? [PACKAGE_FOLDER] : []),
     ]),
     names,
     // For the source addresses that its peers will see.
     ...(onHost && { routes: unique(profile.hosts.map(({ address }) => address)) }),
     services: each((layout) => listBootServices(profile, layout)),
-    ...(onHost && !isPod && (profile.etcd.install ?? 'package') === 'package' && { installs: true as const }),
+    ...(needsProgram && (profile.etcd.install ?? 'package') === 'package' && { installs: true as const }),
   };
 }
 

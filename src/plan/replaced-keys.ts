@@ -1,6 +1,6 @@
 /** Private keys that were replaced on a host: where they are, and which of them a run deletes. Pure. */
 import { posix } from 'node:path';
-import type { Layout } from '../etcd/layout.ts';
+import type { Layout } from '../runtimes/layout.ts';
 import type { ClusterView, HostView } from './view.ts';
 
 const KEPT_MS = 30 * 86_400_000;

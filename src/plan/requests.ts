@@ -2,10 +2,10 @@
 
 import type { FileFact } from '../base/facts.ts';
 import { t } from '../base/language.ts';
-import type { Layout } from '../etcd/layout.ts';
 import type { CertificateInfo, LeafSpec } from '../pki/types.ts';
 import { hasOwnAuthority } from '../profile/authority.ts';
 import type { Profile } from '../profile/schema.ts';
+import type { Layout } from '../runtimes/layout.ts';
 import type { RequestRecord } from './controller-state.ts';
 import type { PlanInput } from './input.ts';
 import type { Content } from './types.ts';

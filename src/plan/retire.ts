@@ -3,11 +3,20 @@
 import type { InitSystem } from '../base/facts.ts';
 import { t } from '../base/language.ts';
 import { quote, quoteAll } from '../base/quote.ts';
-import type { Layout } from '../etcd/layout.ts';
-import { getOpenrcField, getServiceCommands } from '../hosts/service-commands.ts';
+import { getRuntime } from '../runtimes/index.ts';
+import { getInit, toInitField } from '../runtimes/init.ts';
+import type { Init } from '../runtimes/init-types.ts';
+import type { Layout } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import { getAsidePath } from './foreign.ts';
 import type { Action } from './types.ts';
+
+/** The fields of a `stop-foreign` action that stops and disables a service. */
+export const describeServiceStop = (init: Init, service: string) => ({
+  commands: init.disable(service),
+  service: init.getUnitName(service),
+  ...toInitField(init),
+});
 
 /** The service is disabled, too. A pod's manifest leaves the kubelet's folder, and waits beside it. */
 export function planFormerStop(
@@ -17,16 +26,16 @@ export function planFormerStop(
   title: string,
   why = t`It is no member any more.`,
 ): Action[] {
-  const { kind, serviceName = '', confFile, waitingFile = '' } = layout;
-  const pod = kind === 'static-pod';
+  const { serviceName: service = '' } = layout;
+  const runtime = getRuntime(layout);
   return planAction('stop-foreign', name, {
     // Not the usual one: the journal tells by it where another etcd was stopped.
     id: `stop-member:${name}`,
     title,
     why,
-    commands: pod ? [quoteAll(['mv', confFile, waitingFile])] : getServiceCommands(init).disable(serviceName),
-    service: init === 'openrc' || pod ? serviceName : `${serviceName}.service`,
-    ...(pod ? { pod } : getOpenrcField(init)),
+    ...(runtime.hasAgent
+      ? { commands: runtime.listStopCommands(layout), service, pod: true }
+      : describeServiceStop(getInit(init), service)),
   });
 }
 

@@ -1,9 +1,11 @@
 /** The plan of a run: its ordered actions. Pure data without secrets. */
 
-import type { FolderSpec, Ownership } from '../etcd/layout.ts';
+import type { InitName } from '../base/facts.ts';
+import type { HostTimerFiles } from '../etcd/host-timers.ts';
 import type { PackageManager } from '../etcd/packages.ts';
 import type { Anchor, LeafSpec } from '../pki/types.ts';
 import type { ReleasedArch } from '../profile/releases.ts';
+import type { FolderSpec, Ownership } from '../runtimes/layout.ts';
 import type { Resolved, RevokedCertificate, Rotation } from './controller-state.ts';
 import type { PreflightFinding } from './finding.ts';
 
@@ -83,7 +85,7 @@ export type Action = ActionBase &
     /** Activates that version by one rename. `replace`: foreign programs to back up and replace. */
     | { kind: 'switch-etcd'; version: string; replace: string[] }
     /** Stops and disables a conflicting etcd; its data is kept. `pod`: the kubelet stays, only the manifest is taken out. */
-    | { kind: 'stop-foreign'; service: string; init?: 'openrc'; pod?: true }
+    | { kind: 'stop-foreign'; service: string; init?: InitName; pod?: true }
     /** Moves a data directory or file aside without deleting anything. */
     | { kind: 'move-aside'; from: string; to: string }
     | { kind: 'ensure-user' }
@@ -132,7 +134,7 @@ export type Action = ActionBase &
         /** Private keys that were replaced long ago, to delete. */
         expiredKeys?: string[];
         /** Default: systemd. */
-        init?: 'openrc';
+        init?: InitName;
         /** Paths that get the labels of the host's SELinux policy. */
         relabel?: string[];
         /** Stops the member before the files are written. Its start is a separate action. */
@@ -160,13 +162,6 @@ export type ActionOf<K extends ActionKind> = Extract<Action, { kind: K }>;
 interface Upgrade {
   /** etcd's version that the member has to run afterwards; absent if its version does not change. */
   version?: string;
-}
-
-/** Root's files by which a host does something by itself. */
-export interface HostTimerFiles {
-  files: { path: string; text: string; mode: number }[];
-  /** Commands that start the timer. */
-  start: string[];
 }
 
 export interface TextFile extends Ownership {

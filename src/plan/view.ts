@@ -1,75 +1,48 @@
 /** Combines profile, facts and state of each host, as input for the preflight checks and the plan. */
 
-import type { EtcdProcess, FileFact, HostFacts, ServiceFact } from '../base/facts.ts';
+import type { EtcdProcess, FileFact, HostFacts } from '../base/facts.ts';
 import { quote } from '../base/quote.ts';
 import { unique } from '../base/unique.ts';
 import { getGoArch } from '../etcd/arch.ts';
-import type { PeerScheme } from '../etcd/config.ts';
 import { isPlainPath } from '../etcd/data-disk.ts';
-import { parseEnvironmentFile } from '../etcd/environment-file.ts';
-import { NODE_CONFIG } from '../etcd/kubelet.ts';
-import { getLayout, type Layout, listDataFolders } from '../etcd/layout.ts';
 import { type EtcdMember, listMembers, type Member } from '../etcd/members.ts';
-import { getProgramLink } from '../etcd/release.ts';
 import { readClusterName } from '../etcd/render.ts';
 import { toVariables } from '../etcd/setting.ts';
-import { readStaticPod } from '../etcd/static-pod.ts';
-import { parseUpstreamVersion } from '../etcd/versions.ts';
-import { readYaml } from '../etcd/yaml.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
 import { imageVersion } from '../profile/names.ts';
 import type { ProfileHost } from '../profile/schema.ts';
-import { type HostArchive, inspectHostArchive } from './archive.ts';
+import { getRuntime } from '../runtimes/index.ts';
+import { getLayout, type Layout, listDataFolders } from '../runtimes/layout.ts';
+import type { PeerScheme } from '../runtimes/settings.ts';
+import type { Runtime, RuntimeHost } from '../runtimes/types.ts';
 import type { AdoptedMember, ControllerState } from './controller-state.ts';
 import { isServing, type ObservedCluster, type PlanInput } from './input.ts';
 import { chainsTo } from './leaves.ts';
 import { isNewcomer, isReplaced, withoutFormerCluster } from './newcomer.ts';
+import { type Program, selectProgram } from './program.ts';
 import { joinPem } from './rotation.ts';
 import type { Plan } from './types.ts';
 
-export interface HostView {
-  name: string;
+export interface HostView extends RuntimeHost, Program {
   host: ProfileHost;
   member: Member;
-  facts: HostFacts;
-  layout: Layout;
+  runtime: Runtime;
   goArch: string;
   /** Set while an adopted member still runs as it was built. */
   former?: AdoptedMember;
   /** The member belongs to a Kubernetes control plane: kubeadm writes its manifest, and only its certificates are renewed here. */
   isControlPlane: boolean;
-  /** The present configuration as etcd's variables. */
-  current?: Record<string, string>;
   /** The cluster for which etcd-wizard wrote the present configuration. */
   configuredCluster?: string;
   /** The host has this cluster's configuration, or a certificate of its CA. */
   isOurs: boolean;
   /** Nothing but certificates of a former CA is there: the host left before it was replaced. */
   hasFormerFiles: boolean;
-  /** The host is ours, and has a write-ahead log. */
-  hasStarted: boolean;
-  service?: ServiceFact;
-  process?: EtcdProcess;
   /** Every other etcd on the host. */
   foreign: EtcdProcess[];
-  needsPackage: boolean;
-  /** The package manager has a later version of the installed package, which was asked for. */
-  upgradesPackage: boolean;
-  archive?: HostArchive;
-  /** The links to a release archive are taken away, so that the package's etcd is found again. */
-  returnsToPackage: boolean;
-  /** etcd's present version, or the one that will be installed. */
-  version?: string;
-  binary: string;
   /** Etcd's version in the present manifest of a static pod. */
   podVersion?: string;
-  /** Container image from the profile or the present manifest. Default: Kubernetes' image of that version. */
-  image?: string;
-  /** The kubelet serves etcd only, not a Kubernetes. */
-  kubeletIsOurs: boolean;
   takeOver: boolean;
-  /** Mount points of the disks that its data is on, beside the system's own. */
-  disks: string[];
   /** It becomes a member by this change, and has no data of its own yet: what is there belongs to a former member. */
   newcomer: boolean;
   /** The newcomer's host had a member of this cluster before; its service may still start that one. */
@@ -189,14 +162,15 @@ function buildHostView(
 ): HostView {
   const { profile, embedded } = input;
   const layout = getLayout(profile, { name: host.name, init: facts.init }, embedded);
+  const runtime = getRuntime(layout);
   // An interrupted run may have stopped the member and left its manifest waiting.
   const text = (facts.files[layout.confFile] ?? facts.files[layout.waitingFile ?? ''])?.content;
   const certificates = Object.values(layout.certificates).map(({ cert }) =>
     inspectChain(input, facts.files[cert]?.content ?? ''),
   );
-  const pod = layout.kind === 'static-pod';
-  const manifest = pod && text !== undefined ? readStaticPod(text) : undefined;
+  const configuration = text === undefined ? undefined : runtime.readConfiguration(text);
   const author = text === undefined ? undefined : readClusterName(text);
+  const isConfigured = author === profile.name;
   // A host that replaces an adopted member under its name has no data yet.
   const hasLog = facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal === true;
   const newcomer = isNewcomer(input, member) || isReplaced(input, text, hasLog);
@@ -206,81 +180,41 @@ function buildHostView(
   const isSignedBy = (known: readonly CertificateInfo[]) =>
     author === undefined &&
     certificates.some(([info, ...sent]) => info !== undefined && known.some((anchor) => chainsTo(info, anchor, sent)));
-  const returns = newcomer && (author === profile.name || wasThere);
+  const returns = newcomer && (isConfigured || wasThere);
   const isControlPlane = !newcomer && hasLog && before?.isControlPlane === true;
   const former = !newcomer && hasLog && !isControlPlane ? before : undefined;
-  const current = former
-    ? toVariables(former.settings)
-    : pod
-      ? manifest?.variables
-      : text === undefined
-        ? undefined
-        : readConfiguration(layout, text);
-  const isOurs = (author === profile.name && !newcomer) || former !== undefined || isControlPlane || isSignedBy(cas);
-  const dataDirs = [layout.dataDir, ...(author === profile.name ? [current?.ETCD_DATA_DIR] : [])];
+  const current = former ? toVariables(former.settings) : configuration?.variables;
+  const isOurs = (isConfigured && !newcomer) || former !== undefined || isControlPlane || isSignedBy(cas);
+  const dataDirs = [layout.dataDir, ...(isConfigured ? [current?.ETCD_DATA_DIR] : [])];
   const process = facts.etcdProcesses.find(
     (each) => isOurs && dataDirs.includes(each.dataDir ?? each.environment.ETCD_DATA_DIR),
   );
-  const wanted = profile.etcd.install ?? (facts.etcd ? 'present' : 'package');
-  const { installed, candidate } = facts.package;
-  const needsPackage =
-    !embedded && !pod && wanted === 'package' && (installed === undefined || isPackageDamaged(profile, facts));
-  const upgradesPackage =
-    input.allowed.packages === 'upgrade' &&
-    !pod &&
-    installed !== undefined &&
-    candidate !== undefined &&
-    candidate !== installed;
   const goArch = getGoArch(facts);
-  const archive = !embedded && !pod && wanted === 'archive' ? inspectHostArchive(input, facts, goArch) : undefined;
-  const returnsToPackage =
-    input.allowed.packages === 'return' && installed !== undefined && facts.etcd?.path === getProgramLink('etcd');
-  const etcd = returnsToPackage ? { path: PACKAGE_BINARY, version: parseUpstreamVersion(installed) } : facts.etcd;
-  const offered = candidate ?? (needsPackage ? installed : undefined);
-  const packaged = offered === undefined ? undefined : parseUpstreamVersion(offered);
-  const image = profile.etcd.image ?? (author === profile.name || isControlPlane ? manifest?.image : undefined);
-  const podVersion = author === profile.name ? imageVersion(manifest?.image ?? '') : undefined;
-  const imaged = profile.etcd.version ?? (image === undefined ? undefined : imageVersion(image));
-  const version = pod
-    ? imaged
-    : (embedded?.etcdVersion ?? (archive ?? (needsPackage || upgradesPackage ? { version: packaged } : etcd))?.version);
+  const presentImage = isConfigured || isControlPlane ? configuration?.image : undefined;
   return {
     name: host.name,
     host,
     member,
     facts,
     layout,
+    runtime,
     goArch,
-    ...(former && { former }),
+    ...selectProgram(input, { facts, runtime, goArch, presentImage }),
+    podVersion: isConfigured ? imageVersion(presentImage ?? '') : undefined,
+    former,
     isControlPlane,
-    ...(current && { current }),
-    ...(author !== undefined && { configuredCluster: author }),
+    current,
+    configuredCluster: author,
     isOurs,
     hasFormerFiles: isSignedBy(formerCas),
     hasStarted: isOurs && hasLog,
-    ...(layout.serviceName !== undefined &&
-      facts.services[layout.serviceName] && { service: facts.services[layout.serviceName] }),
-    ...(process && { process }),
+    service: layout.serviceName === undefined ? undefined : facts.services[layout.serviceName],
+    process,
     // Embedded members share one machine with any other etcd; conflicts show in the check of ports.
     foreign: embedded ? [] : facts.etcdProcesses.filter((each) => each !== process),
-    needsPackage,
-    upgradesPackage,
-    ...(archive && { archive }),
-    returnsToPackage,
-    ...(version !== undefined && { version }),
-    ...(podVersion !== undefined && { podVersion }),
-    binary:
-      embedded?.etcdPath ??
-      (archive ? getProgramLink('etcd') : needsPackage ? PACKAGE_BINARY : (etcd?.path ?? PACKAGE_BINARY)),
-    // The last number of the tag counts Kubernetes' builds. The present image stays if its etcd version is right.
-    ...(image !== undefined && (image === profile.etcd.image || imageVersion(image) === version) && { image }),
-    kubeletIsOurs:
-      pod && (facts.files[NODE_CONFIG] === undefined || facts.files[layout.kubelet?.dropIn ?? ''] !== undefined),
     newcomer,
     returns,
-    ...(returns &&
-      before?.service !== undefined &&
-      before.service !== layout.serviceName && { formerService: before.service }),
+    formerService: returns && before?.service !== layout.serviceName ? before?.service : undefined,
     takeOver: input.takeOver.includes(host.name) || returns,
     disks: embedded ? [] : listDisks(facts, layout),
   };
@@ -291,19 +225,10 @@ const listDisks = ({ mounts }: HostFacts, layout: Layout): string[] =>
     isPlainPath,
   );
 
-const readConfiguration = ({ kind }: Layout, text: string) =>
-  kind === 'openrc' ? readYaml(text) : parseEnvironmentFile(text);
-
-const PACKAGE_BINARY = '/usr/bin/etcd';
-
-/** The program of an installed package is gone, may not be executed, or is something else. */
-const isPackageDamaged = ({ etcd: { program } }: PlanInput['profile'], { etcd, etcdBroken }: HostFacts): boolean =>
-  program === undefined && etcd === undefined && (etcdBroken === undefined || etcdBroken.path === PACKAGE_BINARY);
-
-/** By its process, else by systemd's state if the process could not be identified. */
+/** By its process, else by its service's state if the process could not be identified. */
 export const isRunning = (view: HostView): boolean =>
   view.process !== undefined ||
-  (view.isOurs && view.foreign.length === 0 && view.layout.kind === 'systemd' && view.service?.active === 'active');
+  (view.isOurs && view.foreign.length === 0 && view.runtime.isActiveOnlyWithEtcd && view.service?.active === 'active');
 
 /** By the members' own answers, else by the data on the hosts. */
 function getClusterState({ observed, state, allowed }: PlanInput, hosts: readonly HostView[]): Plan['state'] {

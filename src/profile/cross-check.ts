@@ -4,7 +4,7 @@ import { t } from '../base/language.ts';
 import { hasOwnAuthority } from './authority.ts';
 import { checkClientAccess } from './client-access.ts';
 import { checkExtraArgs } from './extra-args.ts';
-import { usesKubeadmLayout } from './kubeadm.ts';
+import { usesKubeadmLayout, usesStaticPods } from './kubeadm.ts';
 import { imageVersion } from './names.ts';
 import { fieldOf, type Parsed, type ProfileProblem, type ReportProblem } from './schema.ts';
 
@@ -119,7 +119,7 @@ function checkInstallation(parsed: Parsed, report: ReportProblem): void {
   const { image, version } = parsed.etcd;
   if (parsed.topology === 'stacked' && parsed.runtime !== 'static-pod' && parsed.runtime !== 'auto')
     report(['runtime'], parsed.runtime, t`static-pod, because topology is stacked: the kubelet runs such a member`);
-  const pods = parsed.runtime === 'static-pod' || parsed.topology === 'stacked';
+  const pods = usesStaticPods(parsed);
   if (image !== undefined && !pods)
     report(['etcd', 'image'], image, t`no image: only static pods (runtime: static-pod) run one`);
   else if (image !== undefined && version !== undefined && ![undefined, version].includes(imageVersion(image)))

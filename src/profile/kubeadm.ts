@@ -1,11 +1,11 @@
 /** Whether a profile wants kubeadm's files; apart from the schema so that planning needs no zod. */
 import type { Parsed } from './schema.ts';
 
+/** Chosen explicitly, or implied by the stacked topology. */
+export const usesStaticPods = ({ topology, runtime }: Partial<Pick<Parsed, 'topology' | 'runtime'>>): boolean =>
+  topology === 'stacked' || runtime === 'static-pod';
+
 /** kubeadm's file layout: /etc/kubernetes/pki with etcd/server.crt and so on. */
 export function usesKubeadmLayout(profile: Pick<Parsed, 'topology' | 'runtime' | 'certificates'>): boolean {
-  return (
-    profile.topology === 'stacked' ||
-    profile.runtime === 'static-pod' ||
-    profile.certificates.directory === '/etc/kubernetes/pki'
-  );
+  return usesStaticPods(profile) || profile.certificates.directory === '/etc/kubernetes/pki';
 }

@@ -10,10 +10,10 @@ import { t } from '../base/language.ts';
 import { pause } from '../base/parallel.ts';
 import type { ServiceControl } from '../engine/apply/service.ts';
 import { parseEnvironmentFile } from '../etcd/environment-file.ts';
-import type { Embedded } from '../etcd/layout.ts';
-import { ARGUMENTS_FILE, LOG_FILE } from '../etcd/layout.ts';
 import { buildChildEnvironment } from '../hosts/local.ts';
 import type { Transport } from '../hosts/transport.ts';
+import type { Embedded } from '../runtimes/layout.ts';
+import { ARGUMENTS_FILE, LOG_FILE } from '../runtimes/layout.ts';
 import { readIfExists } from '../state/files.ts';
 import WATCHED from './supervise.sh';
 

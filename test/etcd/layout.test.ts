@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readDisks } from '../../src/etcd/data-disk.ts';
-import { getLayout, listPossibleLayouts } from '../../src/etcd/layout.ts';
+import { getLayout, listPossibleLayouts } from '../../src/runtimes/layout.ts';
 import { profileOf } from './fixtures.ts';
 import { RUNTIMES, WRITTEN, writeFiles } from './written.ts';
 

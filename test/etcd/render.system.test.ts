@@ -3,7 +3,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { renderUnit } from '../../src/etcd/render.ts';
+import { renderUnit } from '../../src/runtimes/systemd/unit.ts';
 import { hostOf, profileOf } from './fixtures.ts';
 
 const { layout } = hostOf(profileOf());

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { buildEnvironment, buildMemberSettings } from '../../src/etcd/config.ts';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
-import { readClusterName, renderEnvironmentFile, renderUnit } from '../../src/etcd/render.ts';
+import { readClusterName, renderEnvironmentFile } from '../../src/etcd/render.ts';
+import { buildEnvironment, buildMemberSettings } from '../../src/runtimes/settings.ts';
+import { renderUnit } from '../../src/runtimes/systemd/unit.ts';
 import { hostOf, profileOf } from './fixtures.ts';
 
 const profile = profileOf();

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { buildMemberSettings } from '../../src/etcd/config.ts';
-import { readStaticPodPath, renderKubeletConfig, renderKubeletDropIn } from '../../src/etcd/kubelet.ts';
 import { readClusterName } from '../../src/etcd/render.ts';
-import { getEtcdImage, parseFlagVariables, readStaticPod, renderStaticPod } from '../../src/etcd/static-pod.ts';
+import { parseFlagVariables } from '../../src/etcd/setting.ts';
 import { imageVersion } from '../../src/profile/names.ts';
+import { buildMemberSettings } from '../../src/runtimes/settings.ts';
+import { readStaticPodPath, renderKubeletConfig, renderKubeletDropIn } from '../../src/runtimes/static-pod/kubelet.ts';
+import { getEtcdImage, readStaticPod, renderStaticPod } from '../../src/runtimes/static-pod/manifest.ts';
 import { hostOf, profileOf } from './fixtures.ts';
 
 /** What kubeadm writes for one member, with etcd 3.6.8: a published manifest, its node's name and address exchanged. */

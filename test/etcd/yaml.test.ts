@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { buildMemberSettings } from '../../src/etcd/config.ts';
-import { getLayout } from '../../src/etcd/layout.ts';
-import { computeStartChecksum } from '../../src/etcd/openrc.ts';
 import { toVariableName } from '../../src/etcd/setting.ts';
 import { findValueProblem, findYamlProblem, readYaml, renderYaml } from '../../src/etcd/yaml.ts';
+import { getLayout } from '../../src/runtimes/layout.ts';
+import { computeStartChecksum } from '../../src/runtimes/openrc/files.ts';
+import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { profileOf } from './fixtures.ts';
 
 function settingsOf(changes: Record<string, unknown>, version: string) {

@@ -3,7 +3,6 @@ import { expect, it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
 import type { Remediation } from '../../src/doctor/fix/remediation.ts';
 import { NOTIFY, SNAPSHOTS } from '../../src/etcd/host-timers.ts';
-import { NODE_CONFIG } from '../../src/etcd/kubelet.ts';
 import { DRILL } from '../../src/features/drill/plan.ts';
 import { formatReport } from '../../src/features/drill/run.ts';
 import { createFix } from '../../src/features/replay/repair.ts';
@@ -14,6 +13,7 @@ import type { OperationPlan } from '../../src/plan/operation.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { formatPlan } from '../../src/plan/render.ts';
 import type { Plan } from '../../src/plan/types.ts';
+import { NODE_CONFIG } from '../../src/runtimes/static-pod/kubelet.ts';
 import {
   carryOut,
   DAY,

@@ -1,10 +1,10 @@
 /** kubeadm's file for one member: its fields, and that kubeadm would make of it the manifest and the names that we do. */
 import { describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { buildMemberSettings } from '../../src/etcd/config.ts';
-import { getLayout } from '../../src/etcd/layout.ts';
 import { findRefusedNames, renderKubeadmcfg } from '../../src/handoff/kubeadmcfg.ts';
 import { listLeafSpecs } from '../../src/plan/leaves.ts';
+import { getLayout } from '../../src/runtimes/layout.ts';
+import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 
 const running = { version: '3.5.24', token: 'token-1' };

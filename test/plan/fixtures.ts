@@ -7,7 +7,6 @@ import { createHash } from 'node:crypto';
 import type { EtcdProcess, FileFact, HostFacts } from '../../src/base/facts.ts';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
 import { NOTIFY, RENEWAL, SNAPSHOTS } from '../../src/etcd/host-timers.ts';
-import { getLayout } from '../../src/etcd/layout.ts';
 import { listMembers } from '../../src/etcd/members.ts';
 import {
   CURRENT,
@@ -26,6 +25,7 @@ import { planCluster } from '../../src/plan/plan.ts';
 import { joinPendingKeyPath } from '../../src/plan/requests.ts';
 import type { Action, ActionOf, FileChange, Plan } from '../../src/plan/types.ts';
 import type { Profile } from '../../src/profile/schema.ts';
+import { getLayout } from '../../src/runtimes/layout.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 
 export const NOW = Date.UTC(2026, 10, 21, 12);

@@ -1,8 +1,8 @@
 /** Hosts that still have a CA of before: it was replaced while they were away, or their files come from a backup. */
 import { describe, expect, it } from 'vitest';
-import { getLayout } from '../../src/etcd/layout.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
+import { getLayout } from '../../src/runtimes/layout.ts';
 import { planMembers } from '../features/plans.ts';
 import {
   brief,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { computeStartChecksum, START_CHECKSUM_VARIABLE } from '../../src/etcd/openrc.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { listFactQuestions } from '../../src/plan/questions.ts';
+import { computeStartChecksum, START_CHECKSUM_VARIABLE } from '../../src/runtimes/openrc/files.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { carryOut, factsOf, mountData, newWorld, observe, type World } from './fixtures.ts';
 import { revoke } from './revoked.ts';

@@ -1,7 +1,7 @@
 /** What users are told of hosts that differ from each other: their software, network, clock and disks. */
 import { it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
-import { NODE_CONFIG } from '../../src/etcd/kubelet.ts';
+import { NODE_CONFIG } from '../../src/runtimes/static-pod/kubelet.ts';
 import { healthyWorld, newWorld, on } from './fixtures.ts';
 import { DATA, etcd, listens, mounted } from './preflight-cases.ts';
 import {

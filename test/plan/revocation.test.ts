@@ -1,9 +1,9 @@
 /** Certificates that members have to refuse, from the moment when a plan that revokes them is accepted. */
 import { expect, it } from 'vitest';
-import { getLayout } from '../../src/etcd/layout.ts';
 import { parseCrl } from '../../src/pki/crl.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { identifyAuthority } from '../../src/plan/revocation.ts';
+import { getLayout } from '../../src/runtimes/layout.ts';
 import { ca, planOf, requestIds, run } from './external-ca.ts';
 import { brief, factsOf, fakeCa, healthyWorld, inspect, NOW, newWorld, sign, type World } from './fixtures.ts';
 import { complete, revoke, serialOf } from './revoked.ts';

@@ -3,13 +3,13 @@
  * the clients, by the CAs that it read at its start.
  */
 import { expect, it } from 'vitest';
-import { getLayout } from '../../src/etcd/layout.ts';
 import type { Anchor } from '../../src/pki/types.ts';
 import { ROTATION_PHASES, type Rotation } from '../../src/plan/controller-state.ts';
 import { chainsTo, findNearestCa } from '../../src/plan/leaves.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { findCaReplacement } from '../../src/plan/preflight/authority.ts';
 import { describeCa } from '../../src/plan/rotation.ts';
+import { getLayout } from '../../src/runtimes/layout.ts';
 import {
   brief,
   carryOut,

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
-import { NODE_CONFIG } from '../../src/etcd/kubelet.ts';
 import { planCluster } from '../../src/plan/plan.ts';
+import { NODE_CONFIG } from '../../src/runtimes/static-pod/kubelet.ts';
 import {
   brief,
   carryOut,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
-import { NODE_CONFIG } from '../../src/etcd/kubelet.ts';
-import { getLayout } from '../../src/etcd/layout.ts';
 import { planUninstall } from '../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../src/plan/plan.ts';
+import { getLayout } from '../../src/runtimes/layout.ts';
+import { NODE_CONFIG } from '../../src/runtimes/static-pod/kubelet.ts';
 import { planMembers } from '../features/plans.ts';
 import {
   carryOut,

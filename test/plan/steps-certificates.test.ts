@@ -1,8 +1,8 @@
 /** What a plan says of certificates that are requested, come back, are due or are revoked. */
 import { expect, it } from 'vitest';
-import { getLayout } from '../../src/etcd/layout.ts';
 import { writeCrl } from '../../src/pki/crl-writer.ts';
 import { planCluster } from '../../src/plan/plan.ts';
+import { getLayout } from '../../src/runtimes/layout.ts';
 import { ca, requestIds } from './external-ca.ts';
 import { carryOut, DAY, externalCa, healthyWorld, NOW, on, sign, type World } from './fixtures.ts';
 import { revoke } from './revoked.ts';

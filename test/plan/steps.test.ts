@@ -1,9 +1,9 @@
 /** The steps that prepare a host and change its files, with their reasons and commands. */
 import { expect, it } from 'vitest';
 import type { FileFact } from '../../src/base/facts.ts';
-import { getLayout } from '../../src/etcd/layout.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { planFormerStop, planMoveAside } from '../../src/plan/retire.ts';
+import { getLayout } from '../../src/runtimes/layout.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { DAY, healthyWorld, NOW, newWorld, on, packageDefault } from './fixtures.ts';
 import { DATA } from './preflight-cases.ts';

@@ -1,5 +1,5 @@
 /** Clusters of other kinds in the world of the fixtures: adopted members, and members in static pods. */
-import { readStaticPod } from '../../src/etcd/static-pod.ts';
+import { readStaticPod } from '../../src/runtimes/static-pod/manifest.ts';
 import { factsOf, newWorld, rootFile, type World } from './fixtures.ts';
 
 const ALL = ['pi1', 'pi2', 'pi3'];

@@ -2,14 +2,14 @@
 import { posix } from 'node:path';
 import type { InitSystem } from '../../base/facts.ts';
 import { quote } from '../../base/quote.ts';
+import type { HostTimerFiles } from '../../etcd/host-timers.ts';
 import { RENEWAL } from '../../etcd/host-timers.ts';
-import { getLayout, getPairPaths } from '../../etcd/layout.ts';
 import { renderHeader } from '../../etcd/render.ts';
 import { RENEWAL_SCRIPT } from '../../hosts/scripts/renewal.ts';
 import { renderStarter } from '../../plan/host-timers.ts';
 import { listLeafSpecs } from '../../plan/leaves.ts';
-import type { HostTimerFiles } from '../../plan/types.ts';
 import type { KeyAlgorithm, Profile } from '../../profile/schema.ts';
+import { getLayout, getPairPaths } from '../../runtimes/layout.ts';
 import { assignRole, getSignPath } from './assignments.ts';
 import { getAuthMount, type VaultProfile } from './identity.ts';
 import { buildPath, fillHost } from './path.ts';

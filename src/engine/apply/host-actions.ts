@@ -6,21 +6,13 @@ import { adviseOnDisks, parseTiming } from '../../etcd/tuning.ts';
 import { putBundle } from '../../hosts/bundle.ts';
 import { measureFsync } from '../../hosts/disk.ts';
 import type { ActionOf, TextFile } from '../../plan/types.ts';
+import { getInit } from '../../runtimes/init.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
 import ENSURE_USER from './ensure-user.sh';
 import MOVE_ASIDE from './move-aside.sh';
 import { removePackages } from './package.ts';
 import { runScript } from './run-on.ts';
-import STOP_FOREIGN_OPENRC from './stop-foreign-openrc.sh';
-
-/**
- * Also disables the service, so that a reboot does not start it again. Debian's update-rc.d takes a second for an init script that
- * systemd ignores beside a unit; only without one systemd makes the service from that script. Reading all units again takes as long, and
- * follows once our own unit is written.
- */
-const STOP_FOREIGN = `[ -e "/run/systemd/generator.late/\${1%.service}.service" ] || export SYSTEMCTL_SKIP_SYSV=1
-systemctl --no-reload disable --now -- "$1" && systemctl reset-failed -- "$1" 2>/dev/null; ! systemctl is-active --quiet -- "$1"`;
 
 /** Moving to another file system copies everything: gigabytes, possibly to an SD card. */
 export const MOVE_MS = 30 * 60_000;
@@ -31,7 +23,7 @@ const STOP_POD_MS = 60_000;
 export const stopForeign = (context: ApplyContext, { host, init, service, pod }: ActionOf<'stop-foreign'>) =>
   pod
     ? context.service.stop(getTransport(context, host), { timeoutMs: STOP_POD_MS, signal: context.signal })
-    : runScript(context, host, init === 'openrc' ? STOP_FOREIGN_OPENRC : STOP_FOREIGN, {
+    : runScript(context, host, getInit(init).scripts.stop, {
         args: [service],
         step: 'stop',
         what: t`the etcd that was there (${service}) could not be stopped`,

@@ -1,19 +1,16 @@
 /** Chooses the service manager of each host's member. */
-import { getLayout } from '../../etcd/layout.ts';
+
 import type { Transport } from '../../hosts/transport.ts';
 import type { Profile } from '../../profile/schema.ts';
-import { getKubelet } from './kubelet.ts';
-import { getOpenrc } from './openrc.ts';
-import { createServiceControl, type ServiceControl, type ServiceManager } from './service.ts';
-import { getSystemd } from './systemd.ts';
+import { selectRuntime } from '../../runtimes/index.ts';
+import { getLayout } from '../../runtimes/layout.ts';
+import type { ServiceManager } from '../../runtimes/types.ts';
+import { createServiceControl, type ServiceControl } from './service.ts';
 
 export const findServiceManager =
   (profile: Profile) =>
-  ({ host, init }: Pick<Transport, 'host' | 'init'>): ServiceManager => {
-    const layout = getLayout(profile, { name: host, init });
-    if (layout.kind === 'static-pod') return getKubelet(layout);
-    return layout.kind === 'openrc' ? getOpenrc(layout) : getSystemd(`${layout.serviceName}.service`);
-  };
+  ({ host, init }: Pick<Transport, 'host' | 'init'>): ServiceManager =>
+    selectRuntime(profile, init).getServiceManager(getLayout(profile, { name: host, init }));
 
 /** @param onState gets progress during a slow start */
 export const createMemberService = (profile: Profile, onState: (host: string, state: string) => void): ServiceControl =>

@@ -6,6 +6,7 @@ import { t } from '../../base/language.ts';
 import { getEtcdPackages, type PackageManager } from '../../etcd/packages.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import type { ActionOf } from '../../plan/types.ts';
+import { REFUSAL } from '../../runtimes/systemd/service.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
 import ALONE from './package-alone.sh';
@@ -14,7 +15,6 @@ import APT from './package-apt.sh';
 import DNF from './package-dnf.sh';
 import holdTemplate from './package-hold.sh';
 import { runScript } from './run-on.ts';
-import { REFUSAL } from './systemd.ts';
 
 /**
  * Keeps the package from starting its default member, and a preset from enabling it at boot: by a runtime mask, which ends with a

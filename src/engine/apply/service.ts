@@ -4,6 +4,7 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { pause } from '../../base/parallel.ts';
 import type { Transport } from '../../hosts/transport.ts';
+import type { Command, ServiceManager } from '../../runtimes/types.ts';
 import { splitLines } from './script-output.ts';
 
 export interface ServiceControl {
@@ -17,30 +18,6 @@ export interface ServiceControl {
   state(transport: Transport): Promise<string>;
   /** The last log lines of the member, oldest first, raw. */
   logs(transport: Transport, lines: number): Promise<string[]>;
-}
-
-interface Command {
-  script: string;
-  args: readonly string[];
-  label: string;
-  /** Milliseconds beyond the limit that the script has itself, with a more precise error. */
-  graceMs?: number;
-}
-
-/** The scripts of one service manager. Progress is what they print. */
-export interface ServiceManager {
-  name: string;
-  start(verb: 'start' | 'restart', seconds: string): Command;
-  stop(seconds: string): Command;
-  show: Command;
-  formatState?(lines: string[]): string;
-  logs(count: string): Command;
-  /** Its own log, which has the reason if it did not start etcd in time. */
-  ownLog?: Command;
-  /** By exit status of its scripts. */
-  reasons?: Readonly<Record<number, string>>;
-  /** Lines of progress. Absent: a start prints none, so the state is polled. */
-  progress?: RegExp;
 }
 
 /** Exit status of a start that timed out. */

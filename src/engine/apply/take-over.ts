@@ -8,6 +8,7 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import STARTS_AT_BOOT from '../../hosts/scripts/starts-at-boot.sh';
 import type { Action, ActionOf } from '../../plan/types.ts';
+import { getInit } from '../../runtimes/init.ts';
 import type { ApplyContext } from '../options.ts';
 import CHECK_MOVE from './check-move.sh';
 import { getTransport } from './context.ts';
@@ -24,8 +25,6 @@ export const isTakeOver =
     (action.kind === 'stop-foreign' || action.kind === 'move-aside') && takeOver.includes(action.host);
 
 const IS_ENABLED = `${STARTS_AT_BOOT}starts_at_boot "$1"`;
-const START_AGAIN = '[ "$2" != enabled ] || systemctl enable -- "$1"; systemctl start -- "$1"';
-const START_AGAIN_OPENRC = '[ "$2" != enabled ] || rc-update -q add "$1" default; rc-service "$1" start';
 
 /** @param run performs and reports one action @throws WizardError of the failed check or action */
 export async function takeOverHosts(
@@ -118,7 +117,7 @@ const undo = (context: ApplyContext, action: TakeOver, isEnabled: boolean): Prom
         step: t`put back`,
         what: t`${action.to} could not be moved back to ${action.from}`,
       })
-    : runScript(context, action.host, action.init === 'openrc' ? START_AGAIN_OPENRC : START_AGAIN, {
+    : runScript(context, action.host, getInit(action.init).scripts.startAgain, {
         args: [action.service, isEnabled ? 'enabled' : ''],
         step: t`put back`,
         what: t`${action.service} could not be started again`,

@@ -5,12 +5,12 @@ import type { HostFacts } from '../../base/facts.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { CopySecrets } from '../../etcd/host-timers.ts';
-import { MANIFESTS } from '../../etcd/layout.ts';
 import type { EtcdMember } from '../../etcd/members.ts';
 import { parseDiscovery } from '../../hosts/discovery/discovery.ts';
 import { chooseEtcd, type EtcdInstance, getSetting } from '../../hosts/discovery/instances.ts';
 import type { HostReport } from '../../hosts/facts.ts';
 import type { ProfileFile, SshSettings } from '../../profile/schema.ts';
+import { MANIFESTS } from '../../runtimes/layout.ts';
 import { AdoptionError } from './error.ts';
 import type { RenewalFiles } from './vault-settings.ts';
 

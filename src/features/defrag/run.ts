@@ -1,7 +1,6 @@
 /** `defrag`: gives unused space of the database back, or shows what fills it. */
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { quoteAll } from '../../base/quote.ts';
-import { getLayout } from '../../etcd/layout.ts';
 import { createEventPrinter } from '../../frontends/event-printer.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { runWithFrontend } from '../../frontends/run.ts';
@@ -11,6 +10,7 @@ import type { RunContext } from '../../plan/interaction.ts';
 import { openProfile } from '../../profile/store.ts';
 import { chooseProfile } from '../../runner/choose-profile.ts';
 import { withSavedTarget } from '../../runner/saved-target.ts';
+import { getLayout } from '../../runtimes/layout.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readFreeBytes } from './disk.ts';
 import { describeNothing, freeSpace, readSpacePlan, type SpaceTarget } from './free-space.ts';

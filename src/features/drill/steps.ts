@@ -12,7 +12,6 @@ import { assertQuorumWithout, getHealthTarget, startMember, waitForMembers } fro
 import type { ApplyContext } from '../../engine/options.ts';
 import { readHash, restoreAside } from '../../engine/snapshot/check.ts';
 import { RENEWAL } from '../../etcd/host-timers.ts';
-import { getLayout } from '../../etcd/layout.ts';
 import { compareHashes, type KeysHash, parseSnapshotName } from '../../etcd/snapshot-file.ts';
 import type { EndpointClient } from '../../etcd-client/endpoint.ts';
 import { EndpointError } from '../../etcd-client/failure.ts';
@@ -20,6 +19,7 @@ import { withLinks } from '../../health/wait.ts';
 import { SAVE_SCRIPT } from '../../plan/host-snapshots.ts';
 import { listLeafSpecs } from '../../plan/leaves.ts';
 import type { ActionOf } from '../../plan/types.ts';
+import { getLayout } from '../../runtimes/layout.ts';
 import PAUSE_MEMBER from './pause-member.sh';
 import { type Writes, writeMeanwhile } from './writing-client.ts';
 

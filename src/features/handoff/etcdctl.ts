@@ -7,7 +7,6 @@ import type { HostFacts } from '../../base/facts.ts';
 import { fillScript } from '../../base/fill-script.ts';
 import { t } from '../../base/language.ts';
 import { sha256 } from '../../base/sha256.ts';
-import { getLayout, type Layout } from '../../etcd/layout.ts';
 import { listMembers } from '../../etcd/members.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
@@ -16,6 +15,7 @@ import type { FileBundle, RemoteFile, Transport } from '../../hosts/transport.ts
 import { LOGIN_NAME } from '../../profile/names.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { reportDeclined } from '../../runner/confirm.ts';
+import { getLayout, type Layout } from '../../runtimes/layout.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import type { Bundle, HandoffOptions } from './check.ts';
 import { gatherFileFacts, type Install, installOnHosts, isInstalled } from './install.ts';

@@ -3,13 +3,13 @@
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { getLayout } from '../../etcd/layout.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { API_NOTES } from '../../handoff/kubeadm.ts';
 import { findRefusedNames, renderKubeadmcfg } from '../../handoff/kubeadmcfg.ts';
 import type { Rendered } from '../../handoff/types.ts';
 import type { Profile } from '../../profile/schema.ts';
+import { getLayout } from '../../runtimes/layout.ts';
 import { ClusterState } from '../../state/cluster.ts';
 
 /**

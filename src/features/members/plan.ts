@@ -7,7 +7,6 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import { findKnownFaults } from '../../etcd/known-faults.ts';
-import { getLayout, listDataFolders } from '../../etcd/layout.ts';
 import { findListed, formatMemberId, getQuorum, type MemberIdentity } from '../../etcd/members.ts';
 import { isHttp } from '../../etcd/peer-tls.ts';
 import { findNewestPatch } from '../../etcd/release-table.ts';
@@ -23,6 +22,8 @@ import type { Action } from '../../plan/types.ts';
 import { formatUpgradeCommand } from '../../plan/upgrade-command.ts';
 import type { ClusterView } from '../../plan/view.ts';
 import type { ProfileHost } from '../../profile/schema.ts';
+import { getRuntime } from '../../runtimes/index.ts';
+import { getLayout, listDataFolders } from '../../runtimes/layout.ts';
 
 /** As asked for by `member`; the profile has been changed accordingly. */
 export interface MemberChange {
@@ -176,7 +177,7 @@ function planRetirement({ input }: ClusterView): Action[] {
   const adopted = author === undefined && hasData ? state.adopted?.[name.replace(BEFORE, '')] : undefined;
   if (author !== profile.name && !adopted) return [];
   const serviceName = adopted?.service ?? layout.serviceName;
-  const hasConfiguration = !adopted || layout.kind === 'static-pod';
+  const hasConfiguration = !adopted || getRuntime(layout).hasAgent;
   return [
     ...planFormerStop(name, { ...layout, serviceName }, facts.init, t`stop its etcd for good`),
     ...planTimerEnd({ name, facts }, t`It is no member any more.`),

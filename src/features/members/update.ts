@@ -8,11 +8,9 @@ import { formatAlternatives, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import { type EtcdMember, findListed, formatMemberId, normalizeUrl } from '../../etcd/members.ts';
-import { getServiceCommands } from '../../hosts/service-commands.ts';
 import { normalizeIp } from '../../pki/ip.ts';
 import { planAction } from '../../plan/action.ts';
 import { type Findings, note, stop } from '../../plan/finding.ts';
-import { getStartCommands } from '../../plan/host-actions.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { stopForAdopted } from '../../plan/preflight/adopted.ts';
 import { cannotMoveLearner } from '../../plan/preflight/release.ts';
@@ -123,9 +121,6 @@ const listFormerAddresses = ({ hosts }: ClusterView): Map<string, string> =>
     }),
   );
 
-const getStopCommand = ({ layout: { waitingFile, confFile, serviceName = '' }, facts }: HostView): string =>
-  waitingFile ? quoteAll(['mv', confFile, waitingFile]) : getServiceCommands(facts.init).start(serviceName, 'stop');
-
 function planReunion(cluster: ClusterView, view: HostView, actions: readonly Action[]): Action[] {
   const former = listFormerAddresses(cluster);
   const { name, host, facts, member, layout } = view;
@@ -152,7 +147,7 @@ function planReunion(cluster: ClusterView, view: HostView, actions: readonly Act
     id: `restart:${name}:before`,
     title: t`start the member as it was, together with the others`,
     why: t`Addresses of members can only be changed while more than half of them work.`,
-    commands: getStartCommands(layout, true),
+    commands: view.runtime.listStartCommands(layout, true),
     wasRunning: false,
   });
   const listed = observed && findListed(observed.members, member);
@@ -165,7 +160,7 @@ function planReunion(cluster: ClusterView, view: HostView, actions: readonly Act
           id: `old-address:${name}:change`,
           title: t`stop the member and remove its old address ${own}`,
           why: t`From then on it is reached at its new one.`,
-          commands: [getStopCommand(view), `ip address del ${own} dev ${device}`],
+          commands: [...view.runtime.listStopCommands(view.layout), `ip address del ${own} dev ${device}`],
           ...routes,
           stops: true,
           source: host.address,
@@ -176,7 +171,7 @@ function planReunion(cluster: ClusterView, view: HostView, actions: readonly Act
       : planAction('restart', name, {
           title: t`restart the member`,
           why: t`It listens at its new address from then on. The next member follows when all are well again.`,
-          commands: getStartCommands(layout, true),
+          commands: view.runtime.listStartCommands(layout, true),
           wasRunning: true,
         })),
   ];

@@ -15,7 +15,7 @@ import { listHostsLines } from '../../handoff/dns.ts';
 import { editHostsFiles } from '../../handoff/hosts-file.ts';
 import { planAction } from '../../plan/action.ts';
 import { note, type PreflightFinding } from '../../plan/finding.ts';
-import { getAsidePath, listDropIns } from '../../plan/foreign.ts';
+import { getAsidePath } from '../../plan/foreign.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { isLostAtBoot, leadsTo } from '../../plan/preflight/names.ts';
 import { getClockCommands } from '../../plan/preflight/time-service.ts';
@@ -163,7 +163,7 @@ const HOME = /^(?:\/root|\/home|\/run\/user)(?:\/|$)/;
 function findOverridingDropIns(cluster: ClusterView, { effective }: Remediation, view: HostView): string[] {
   const { layout, name } = view;
   const given = effective[name];
-  const dropIns = listDropIns(view);
+  const dropIns = view.runtime.listOverrides(view);
   if (given === undefined || dropIns.length === 0) return [];
   const { variables } = renderHostTexts(cluster, view);
   const values = new Map(given.map(({ flag, value, from }) => [toVariableName(flag), { value, from, flag }]));
@@ -185,7 +185,9 @@ function findOverridingDropIns(cluster: ClusterView, { effective }: Remediation,
 
 /** Drop-ins that the doctor reported and that still exist. */
 const findReportedDropIns = ({ dropIns = [] }: Remediation, view: HostView): string[] =>
-  dropIns.filter(({ host, path }) => host === view.name && listDropIns(view).includes(path)).map(({ path }) => path);
+  dropIns
+    .filter(({ host, path }) => host === view.name && view.runtime.listOverrides(view).includes(path))
+    .map(({ path }) => path);
 
 /** Fixes of one host that come before its files are written, and reasons to restart a running member after them. */
 function planMemberFixes(

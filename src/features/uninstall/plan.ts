@@ -3,7 +3,6 @@
 import { formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
-import { listDataFolders } from '../../etcd/layout.ts';
 import { getEtcdPackages } from '../../etcd/packages.ts';
 import { CURRENT, getProgramLink, PROGRAM_FOLDER, PROGRAMS } from '../../etcd/release.ts';
 import { planAction } from '../../plan/action.ts';
@@ -13,6 +12,8 @@ import { checkPrivileges, checkReadAccess } from '../../plan/preflight/host.ts';
 import { planFormerStop, planMoveAside } from '../../plan/retire.ts';
 import type { Action, Plan } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
+import { findInit } from '../../runtimes/init.ts';
+import { listDataFolders } from '../../runtimes/layout.ts';
 
 interface UninstallOptions {
   /** Hosts on which etcd-wizard installed the packages of etcd. */
@@ -55,7 +56,7 @@ export function planUninstall(
 }
 
 function planHost({ input: { stamp } }: ClusterView, view: HostView): Action[] {
-  const { name, layout, facts, former, kubeletIsOurs } = view;
+  const { name, layout, facts, former, runtime } = view;
   const exists = (path: string) => facts.files[path] !== undefined;
   const aside = (paths: readonly (string | undefined)[]) =>
     paths.flatMap((path) => (path !== undefined && exists(path) ? planMoveAside(name, layout, path, stamp) : []));
@@ -68,35 +69,23 @@ function planHost({ input: { stamp } }: ClusterView, view: HostView): Action[] {
   ];
   // What others wrote for an adopted member stays as it is.
   if (former !== undefined) return stopping;
-  const { kubelet, certificates, trust, certificateRoot, versionedFolder } = layout;
+  const removal = runtime.planRemoval(view);
+  const reload = findInit(facts.init)?.reload ?? [];
+  const { certificates, trust, certificateRoot, versionedFolder } = layout;
   const files = [
     ...new Set([...Object.values(certificates).flatMap(({ cert, key }) => [cert, key]), ...Object.values(trust)]),
   ];
   return [
     ...stopping,
     ...planTimerEnd(view, t`The cluster ends.`, { keepsPassword: true }),
-    ...(kubelet && kubeletIsOurs && exists(kubelet.dropIn)
-      ? planAction('mend', name, {
-          id: `stop-kubelet:${name}`,
-          title: t`stop the kubelet for good`,
-          why: t`It ran nothing but etcd.`,
-          commands: ['systemctl disable --now kubelet'],
-        })
-      : []),
-    ...aside([
-      ...(versionedFolder ? [certificateRoot] : files),
-      layout.revocations,
-      layout.unitFile,
-      layout.openrc?.settingsFile,
-      kubelet?.dropIn,
-      kubelet?.configFile,
-    ]),
-    ...(facts.init === 'systemd'
+    ...removal.steps.flatMap((step) => planAction('mend', name, { ...step, id: `${step.id}:${name}` })),
+    ...aside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files]),
+    ...(reload.length > 0
       ? planAction('mend', name, {
           id: `daemon-reload:${name}`,
           title: t`have systemd forget its unit`,
           why: t`Its file is gone.`,
-          commands: ['systemctl daemon-reload'],
+          commands: reload,
         })
       : []),
     // Last: by it the next run knows that the host was this cluster's.
@@ -147,9 +136,7 @@ const notePackages = ({ profileArg }: ClusterView, views: readonly HostView[]): 
   });
 
 function checkControlPlane(ours: readonly HostView[]): Findings {
-  const views = ours.filter(
-    (view) => view.isControlPlane || (view.layout.kind === 'static-pod' && !view.kubeletIsOurs),
-  );
+  const views = ours.filter((view) => view.isControlPlane || view.runtime.isShared(view));
   if (views.length === 0) return [];
   return stop('control-plane', views, {
     what: t`A Kubernetes on ${formatList(views)} keeps all that it knows in this etcd.`,

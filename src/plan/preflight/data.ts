@@ -5,7 +5,8 @@ import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { readDisks } from '../../etcd/data-disk.ts';
 import { getQuorum } from '../../etcd/members.ts';
-import { getServiceCommands, toRootCommands } from '../../hosts/service-commands.ts';
+import { toRootCommands } from '../../hosts/service-commands.ts';
+import { getInit } from '../../runtimes/init.ts';
 import { type PreflightFinding, stop } from '../finding.ts';
 import { hasLeftoverData } from '../foreign.ts';
 import { isServing } from '../input.ts';
@@ -164,7 +165,7 @@ export const checkLogs: Check = (cluster) => {
             .filter(({ hasStarted }) => hasStarted)
             .slice(0, 1)
             .flatMap(({ facts, layout }) =>
-              toRootCommands(facts, [getServiceCommands(facts.init).start(layout.serviceName ?? 'etcd', 'start')]),
+              toRootCommands(facts, [getInit(facts.init).start(layout.serviceName ?? 'etcd', 'start')]),
             ),
         ],
       }),

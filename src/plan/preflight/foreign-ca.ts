@@ -3,7 +3,7 @@
 import { formatCertificate } from '../../base/certificate-name.ts';
 import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { ALLOWED_NAME_FLAGS } from '../../etcd/config.ts';
+import { ALLOWED_NAME_FLAGS } from '../../etcd/setting.ts';
 import { findFlagProblem } from '../../etcd/versions.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
 import type { Profile } from '../../profile/schema.ts';

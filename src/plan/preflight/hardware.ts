@@ -5,7 +5,7 @@
 
 import { formatBytes, formatCount, formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { parseFlagVariables } from '../../etcd/static-pod.ts';
+import { parseFlagVariables } from '../../etcd/setting.ts';
 import { adviseOnTiming, findTimingProblem, parseTiming } from '../../etcd/tuning.ts';
 import { listConsumerKinds } from '../../profile/consumers.ts';
 import { note, stop, warn } from '../finding.ts';
@@ -52,7 +52,7 @@ export const checkSdCards: Check = ({ hosts }) => {
 /** A Raspberry Pi's firmware switches it off. etcd does not need it, containers do. */
 export const checkMemoryCgroup: Check = ({ input, hosts, state }) => {
   const off = hosts.filter(({ facts }) => facts.memoryCgroup === false);
-  const pods = off.filter(({ layout, process }) => layout.kind === 'static-pod' && process === undefined);
+  const pods = off.filter(({ runtime, process }) => runtime.runsImage && process === undefined);
   const k3s = state === 'new' && listConsumerKinds(input.profile).includes('k3s');
   if (pods.length === 0 && (off.length === 0 || !k3s)) return [];
   const [report, views] = pods.length > 0 ? [stop, pods] : [note, off];

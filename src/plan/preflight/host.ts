@@ -3,6 +3,7 @@
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { getRootAccessCommand, toRootCommands } from '../../hosts/service-commands.ts';
+import { getInit } from '../../runtimes/init.ts';
 import { note, stop, warn } from '../finding.ts';
 import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
@@ -60,7 +61,8 @@ export const checkReadAccess: Check = ({ hosts }) =>
 export const checkInitSystem: Check = ({ input, hosts }) => {
   const { runtime, topology } = input.profile;
   const others = hosts.filter(({ facts }) => facts.init === 'other');
-  const unlike = hosts.filter((view) => !others.includes(view) && view.facts.init !== getInitSystem(view.layout.kind));
+  const unlike = hosts.filter((view) => !others.includes(view) && view.facts.init !== view.runtime.init.name);
+  const [first] = unlike;
   const formatSystem = ({ facts: { os } }: HostView) => os.name || os.id || 'Linux';
   return [
     others.length > 0 &&
@@ -69,21 +71,14 @@ export const checkInitSystem: Check = ({ input, hosts }) => {
         why: t`${formatList(others.map((view) => t`${view.name} runs ${formatSystem(view)} with another init system`))}; nothing there could keep etcd running.`,
         remedy: [t`Use hosts with systemd, such as Debian, Ubuntu or Raspberry Pi OS, or with OpenRC, such as Alpine.`],
       }),
-    unlike.length > 0 &&
+    first &&
       stop('init', unlike, {
-        what: t`${formatList(unlike, t`does`, t`do`)} not run ${unlike[0]?.layout.kind === 'openrc' ? 'OpenRC' : 'systemd'}, as ${topology === 'stacked' ? 'topology: stacked' : `runtime: ${runtime}`} asks for.`,
-        why: `${formatList(unlike.map((view) => t`${view.name} runs ${formatSystem(view)} with ${view.facts.init === 'openrc' ? 'OpenRC' : 'systemd'}`))}.`,
-        remedy:
-          unlike[0]?.layout.kind === 'static-pod'
-            ? [t`The kubelet is set up as a unit of systemd: use hosts with systemd.`]
-            : [t`Take runtime out of the profile: each host’s own is found by itself.`],
+        what: t`${formatList(unlike, t`does`, t`do`)} not run ${first.runtime.init.title}, as ${topology === 'stacked' ? 'topology: stacked' : `runtime: ${runtime}`} asks for.`,
+        why: `${formatList(unlike.map((view) => t`${view.name} runs ${formatSystem(view)} with ${getInit(view.facts.init).title}`))}.`,
+        remedy: [first.runtime.wrongInitRemedy],
       }),
   ];
 };
-
-/** The kubelet runs as a systemd unit. */
-const getInitSystem = (kind: HostView['layout']['kind']): 'systemd' | 'openrc' =>
-  kind === 'openrc' ? 'openrc' : 'systemd';
 
 export const checkUserland: Check = ({ hosts }) => {
   const narrow = hosts.filter(({ goArch }) => goArch === 'arm' || goArch === '386');

@@ -9,7 +9,7 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { compareMemberList, formatMemberId, listMembers } from '../../etcd/members.ts';
 import { toHttps } from '../../etcd/peer-tls.ts';
-import { parseFlagVariables } from '../../etcd/static-pod.ts';
+import { parseFlagVariables } from '../../etcd/setting.ts';
 import { mayServePlain } from '../adopted.ts';
 import { stop } from '../finding.ts';
 import { getServiceName } from '../foreign.ts';
@@ -57,21 +57,20 @@ function getKnownUrls(observed: ObservedCluster | undefined, { name, current, me
 
 /** Members that the kubelet starts instead of a service, or the other way round: they look like another etcd beside lost data. */
 export const checkRuntime: Check = ({ hosts, token }) => {
-  const found = hosts.filter(({ name, layout, foreign, isOurs, newcomer }) =>
+  const found = hosts.filter(({ name, runtime, foreign, isOurs, newcomer }) =>
     foreign.some((other) => {
       const settings = { ...other.environment, ...parseFlagVariables(other.argv) };
       const isPod = getServiceName(other) === undefined;
       const isMember = settings.ETCD_NAME === name && settings.ETCD_INITIAL_CLUSTER_TOKEN === token;
-      return isMember && !isOurs && !newcomer && isPod !== (layout.kind === 'static-pod');
+      return isMember && !isOurs && !newcomer && isPod !== runtime.hasAgent;
     }),
   );
   return (
     found.length > 0 &&
     stop('runtime-changed', found, {
-      what:
-        found[0]?.layout.kind === 'static-pod'
-          ? t`A service runs etcd on ${formatList(found)}; the profile has static pods.`
-          : t`etcd runs in a static pod on ${formatList(found)}; the profile has a service.`,
+      what: found[0]?.runtime.hasAgent
+        ? t`A service runs etcd on ${formatList(found)}; the profile has static pods.`
+        : t`etcd runs in a static pod on ${formatList(found)}; the profile has a service.`,
       why: t`A replay never changes what starts the members of a running cluster.`,
       remedy: [t`Put the former topology or runtime back into the profile.`],
     })

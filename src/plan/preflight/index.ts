@@ -1,8 +1,10 @@
 /** All preflight checks, in the order of their findings. */
 
+import { groupBy } from '../../base/group.ts';
+import type { Runtime } from '../../runtimes/types.ts';
 import { checkBoot } from '../boot.ts';
 import type { PreflightFinding } from '../finding.ts';
-import { flattenFindings } from '../finding.ts';
+import { flattenFindings, stop } from '../finding.ts';
 import { checkHostCopies } from '../host-copies.ts';
 import { checkHostNotices } from '../host-notify.ts';
 import { checkHostRenewals } from '../host-renewal.ts';
@@ -40,7 +42,6 @@ import {
   checkKubeadmMinimum,
   isCoveredByKubeadm,
 } from './kubeadm.ts';
-import { checkKubelet } from './kubelet.ts';
 import { checkClocks, checkDiskSpace, checkFileSystems, checkWriteAccess } from './machine.ts';
 import { checkMulticastNames, checkNameResolution, checkNamesAfterBoot } from './names.ts';
 import {
@@ -58,7 +59,6 @@ import {
   checkOtherClusters,
   checkRunningClusters,
 } from './occupied.ts';
-import { checkOpenrcLayout, checkYamlFlags } from './openrc.ts';
 import { checkPackageRelease } from './package-release.ts';
 import { checkPeerSources } from './peer-source.ts';
 import { checkRelease, checkReleaseTable } from './release.ts';
@@ -71,13 +71,20 @@ const onHosts =
     cluster.input.embedded ? [] : check(cluster);
 /** Advice before the cluster is created, which no replay repeats. */
 const once = (check: Check): Check => onHosts((cluster) => (cluster.state === 'new' ? check(cluster) : []));
+/** Each runtime checks the hosts that use it. */
+const byRuntime =
+  (name: keyof Runtime['checks']): Check =>
+  ({ hosts, input }) =>
+    [...groupBy(hosts, ({ runtime }) => runtime)]
+      .flatMap(([{ checks }, views]) => checks[name]?.(views, input.profile) ?? [])
+      .map((blocker) => blocker && stop(blocker.id, blocker.hosts, blocker));
 
 const CHECKS: readonly Check[] = [
   checkConnections,
   onHosts(checkPrivileges),
   checkReadAccess,
   onHosts(checkInitSystem),
-  checkOpenrcLayout,
+  byRuntime('layout'),
   checkAuthority,
   checkJoiningHost,
   checkAdopted,
@@ -107,12 +114,12 @@ const CHECKS: readonly Check[] = [
   checkUpgrades,
   checkRelease,
   onHosts(checkReleaseTable),
-  checkKubelet,
+  byRuntime('installation'),
   checkVersions,
   checkPlainClients,
   checkKubeadmMinimum,
   checkFlags,
-  checkYamlFlags,
+  byRuntime('settings'),
   checkTiming,
   checkEqualTiming,
   checkMemoryCgroup,

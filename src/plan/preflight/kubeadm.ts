@@ -5,7 +5,7 @@ import { formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
-import { parseFlagVariables } from '../../etcd/static-pod.ts';
+import { parseFlagVariables } from '../../etcd/setting.ts';
 import { compareVersions, KUBEADM_MINIMUM } from '../../etcd/versions.ts';
 import { listConsumerKinds } from '../../profile/consumers.ts';
 import type { PreflightFinding } from '../finding.ts';
@@ -79,7 +79,7 @@ export const checkKubeadmMinimum: Check = ({ input: { profile, allowed }, hosts 
       what: t`${get ? formatList(views, t`would get`, t`would get`) : formatList(views, t`has`, t`have`)} etcd ${version}, which ${forNone ? t`kubeadm of Kubernetes 1.31 and later refuses` : t`newer kubeadms than that of Kubernetes 1.31 refuse`}.`,
       why: t`kubeadm takes an external etcd as of ${first} in Kubernetes 1.31.0, as of ${latest} in newer ones; a distribution’s revision (the "-4" of 3.5.16-4) does not count.`,
       remedy: [
-        views.some(({ layout }) => layout.kind === 'static-pod')
+        views.some(({ runtime }) => runtime.runsImage)
           ? t`Set etcd.version (and etcd.image, if the profile names one) to ${latest} or later.`
           : t`Take etcd ${latest} or later, from a release archive (etcd.install: archive) or a newer release of the distribution, or use a kubeadm that takes ${version}.`,
       ],

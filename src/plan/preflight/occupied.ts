@@ -6,9 +6,9 @@ import { formatCount, formatList, formatSome, pluralize } from '../../base/forma
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
-import { MANIFESTS } from '../../etcd/layout.ts';
-import { getServiceCommands } from '../../hosts/service-commands.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
+import { getInit } from '../../runtimes/init.ts';
+import { MANIFESTS } from '../../runtimes/layout.ts';
 import { note, stop, warn } from '../finding.ts';
 import { canStop, getServiceName, hasLeftoverData, isConflicting, isPackageDefault } from '../foreign.ts';
 import { type ClusterView, type HostView, hasTrustedCa } from '../view.ts';
@@ -49,7 +49,7 @@ export const checkForeignEtcd: Check = (cluster) => {
       const { name } = view;
       const other = findOtherCluster(cluster, view, process);
       const service = getServiceName(process);
-      const { label } = getServiceCommands(view.facts.init);
+      const { label } = getInit(view.facts.init);
       const data = process.dataDir ?? t`an unknown folder`;
       if (isPackageDefault(process))
         return note('package-default', [name], {

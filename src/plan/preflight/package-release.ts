@@ -9,8 +9,8 @@ import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
 
 /** A new cluster starts with what is installed, whose faults matter as much. */
-const hasInstalled = ({ needsPackage, archive, layout, version }: HostView): boolean =>
-  !needsPackage && archive === undefined && layout.kind !== 'static-pod' && version !== undefined;
+const hasInstalled = ({ needsPackage, archive, runtime, version }: HostView): boolean =>
+  !needsPackage && archive === undefined && !runtime.runsImage && version !== undefined;
 
 export const checkPackageRelease: Check = ({ input, hosts, state, profileArg }) => {
   if (input.allowed.renews !== undefined) return [];

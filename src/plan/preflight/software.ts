@@ -16,8 +16,7 @@ import type { Check } from './check.ts';
 
 export const checkInstallation: Check = ({ input: { profile }, hosts }) => {
   const { install, version: wanted } = profile.etcd;
-  // Under the kubelet etcd comes in an image.
-  const onHost = hosts.filter(({ layout }) => layout.kind !== 'static-pod');
+  const onHost = hosts.filter(({ runtime }) => !runtime.runsImage);
   // A package is installed beside the broken program, which stays first on the path. With an archive the unit names its program.
   const broken = onHost.filter(
     ({ archive, needsPackage, facts }) =>
@@ -127,10 +126,10 @@ export const checkFlags: Check = ({ input: { profile }, hosts }) =>
     });
     const [first] = wrong;
     if (first === undefined) return [checkFlagValue(flag, String(value)), setTwice(flag, profile.etcd.extraArgs)];
-    const pod = hosts.some(({ name, layout }) => layout.kind === 'static-pod' && name === first.name);
+    const isRefused = hosts.some(({ name, runtime }) => runtime.refusesUnknownSettings && name === first.name);
     return stop('unknown-flag', wrong, {
       what: t`etcd ${first.version} does not know etcd.extraArgs.${flag}.`,
-      why: `${first.problem[0]?.toUpperCase()}${first.problem.slice(1)}. ${pod ? REFUSED : IGNORED}`,
+      why: `${first.problem[0]?.toUpperCase()}${first.problem.slice(1)}. ${isRefused ? REFUSED : IGNORED}`,
       remedy: [t`Correct it in the profile.`],
     });
   });

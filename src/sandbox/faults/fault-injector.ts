@@ -10,11 +10,18 @@ import { text } from 'node:stream/consumers';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { formatEnvironmentLine, parseEnvironmentFile } from '../../etcd/environment-file.ts';
-import { ARGUMENTS_FILE, type Embedded, getLayout, type Layout, type PairPaths, PID_FILE } from '../../etcd/layout.ts';
 import { listMembers, type Member } from '../../etcd/members.ts';
 import { toVariableName } from '../../etcd/setting.ts';
 import type { Anchor, TlsCredentials } from '../../pki/types.ts';
 import type { Profile } from '../../profile/schema.ts';
+import {
+  ARGUMENTS_FILE,
+  type Embedded,
+  getLayout,
+  type Layout,
+  type PairPaths,
+  PID_FILE,
+} from '../../runtimes/layout.ts';
 import { type ClusterState, readClientCredentials } from '../../state/cluster.ts';
 import type { EmbeddedService } from '../supervisor.ts';
 import { type CertificateShape, type IssuedCertificate, issueCertificate, openSigner } from './certificates.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { gatherEmbedded } from '../../../src/doctor/gather/embedded.ts';
-import { ARGUMENTS_FILE, LOG_FILE, PID_FILE } from '../../../src/etcd/layout.ts';
+import { ARGUMENTS_FILE, LOG_FILE, PID_FILE } from '../../../src/runtimes/layout.ts';
 
 let folder = '';
 beforeAll(async () => {

@@ -1,10 +1,10 @@
 /** Steps that clear a host of the etcd that was there. The host only answers. */
 import { expect, it } from 'vitest';
 import { moveAside, stopForeign } from '../../../src/engine/apply/host-actions.ts';
-import { getKubelet } from '../../../src/engine/apply/kubelet.ts';
 import { createServiceControl } from '../../../src/engine/apply/service.ts';
 import { type ApplyContext, REPLAY } from '../../../src/engine/options.ts';
 import type { ExecOptions } from '../../../src/hosts/transport.ts';
+import { getKubelet } from '../../../src/runtimes/static-pod/service.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { answeringHost } from '../../hosts/answering-host.ts';
 

@@ -7,8 +7,8 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, type TestContext } from 'vitest';
-import { getKubelet } from '../../../src/engine/apply/kubelet.ts';
 import { createServiceControl } from '../../../src/engine/apply/service.ts';
+import { getKubelet } from '../../../src/runtimes/static-pod/service.ts';
 import { sleep, waitFor } from '../../setup/process.ts';
 import { failureOf, shellTransport } from './shell-transport.ts';
 

@@ -5,8 +5,8 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, type TestContext } from 'vitest';
-import { getOpenrc } from '../../../src/engine/apply/openrc.ts';
 import { createServiceControl } from '../../../src/engine/apply/service.ts';
+import { getOpenrc } from '../../../src/runtimes/openrc/service.ts';
 import { shells, temporary } from '../../hosts/shells.ts';
 import { failureOf, shellTransport } from './shell-transport.ts';
 

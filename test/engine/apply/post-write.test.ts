@@ -1,7 +1,7 @@
 /** What runs on a host after its files are written. */
 import { expect, it } from 'vitest';
 import { buildPostWriteScript } from '../../../src/engine/apply/post-write.ts';
-import type { Layout } from '../../../src/etcd/layout.ts';
+import type { Layout } from '../../../src/runtimes/layout.ts';
 
 const SYSTEMD = { kind: 'systemd', serviceName: 'etcd', unitFile: '/u/etcd.service', confFile: '/c/etcd.conf' };
 const POD = {

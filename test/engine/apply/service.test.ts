@@ -1,9 +1,10 @@
 /** Starting and stopping a member: what is reported meanwhile, and what an error tells. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { getOpenrc } from '../../../src/engine/apply/openrc.ts';
-import { createServiceControl, type ServiceManager } from '../../../src/engine/apply/service.ts';
-import { getSystemd } from '../../../src/engine/apply/systemd.ts';
+import { createServiceControl } from '../../../src/engine/apply/service.ts';
 import type { ExecOptions, Transport } from '../../../src/hosts/transport.ts';
+import { getOpenrc } from '../../../src/runtimes/openrc/service.ts';
+import { getSystemd } from '../../../src/runtimes/systemd/service.ts';
+import type { ServiceManager } from '../../../src/runtimes/types.ts';
 
 interface Answer {
   code?: number;

@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { decodeText } from '../../../base/decode-text.ts';
 import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { isInitName } from '../../../base/facts.ts';
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { type FactRecord, parseFactReport } from '../../../hosts/facts-lines.ts';
@@ -12,8 +13,9 @@ import { scriptThenInput } from '../../../hosts/scripts/boot.ts';
 import { CLIENT_CONFIG_SCRIPT, LIST_FOLDER_SCRIPT, TLS_PIPE_SCRIPT } from '../../../hosts/scripts/client.ts';
 import CLIENT_SERVICE_SCRIPT from '../../../hosts/scripts/client-service.sh';
 import { DOCTOR_FILES_SCRIPT } from '../../../hosts/scripts/doctor-files.ts';
-import { getServiceCommands, toRootCommands } from '../../../hosts/service-commands.ts';
+import { toRootCommands } from '../../../hosts/service-commands.ts';
 import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
+import { getInit } from '../../../runtimes/init.ts';
 import type { ClientFileEvidence } from '../../client/evidence.ts';
 import { buildKeyFile, buildPublicFile, FileReport } from '../host-files.ts';
 import { type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type TlsRequest } from './host.ts';
@@ -51,8 +53,8 @@ export class HostScripts {
   async findService(name: string, instance: string): ReturnType<ClientHost['findService']> {
     const records = await this.run(CLIENT_SERVICE_SCRIPT, { args: [name, instance] });
     const [init, unit = name, user, group] = records.find(({ key }) => key === 'service')?.fields ?? [];
-    if (init !== 'systemd' && init !== 'openrc') return undefined;
-    const [restart = ''] = toRootCommands(this.transport, [getServiceCommands(init).start(quote(unit), 'restart')]);
+    if (!isInitName(init)) return undefined;
+    const [restart = ''] = toRootCommands(this.transport, [getInit(init).start(quote(unit), 'restart')]);
     return { restart, ...(user && user !== 'root' && { user }), ...(group && { group }) };
   }
 

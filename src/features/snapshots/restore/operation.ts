@@ -7,11 +7,11 @@ import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
 import { runScript } from '../../../engine/apply/run-on.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
 import { readFileParts, type SnapshotFile } from '../../../engine/snapshot/file.ts';
-import { getLayout } from '../../../etcd/layout.ts';
 import PLACE_DATA from '../../../hosts/scripts/place-data.sh';
 import RESTORE_DATA from '../../../hosts/scripts/restore-data.sh';
 import type { RestoreRecord, RevokedCertificate } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
+import { getLayout } from '../../../runtimes/layout.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 import { planRestore, type RestoreInput } from './plan.ts';
 

@@ -7,7 +7,6 @@ import { posix } from 'node:path';
 import { formatCount, formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
-import { getRestoredMark, getRestoreFolder } from '../../../etcd/layout.ts';
 import { listMembers } from '../../../etcd/members.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';
 import { canBumpRevision } from '../../../etcd/versions.ts';
@@ -16,6 +15,7 @@ import { type Findings, note, stop, warn } from '../../../plan/finding.ts';
 import type { OperationPlan } from '../../../plan/operation.ts';
 import type { Action, ActionKind } from '../../../plan/types.ts';
 import type { ClusterView, HostView } from '../../../plan/view.ts';
+import { getRestoredMark, getRestoreFolder } from '../../../runtimes/layout.ts';
 
 /** Steps that leave a running member alone. Without etcd's tools nothing can be restored. */
 const BEFORE_STOP: readonly ActionKind[] = ['install-package', 'send-archive', 'switch-etcd', 'ensure-user'];

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { getRestoredMark } from '../../../../src/etcd/layout.ts';
 import { createRestore, type RestoreRequest } from '../../../../src/features/snapshots/restore/operation.ts';
 import { planCluster } from '../../../../src/plan/plan.ts';
 import type { Plan } from '../../../../src/plan/types.ts';
+import { getRestoredMark } from '../../../../src/runtimes/layout.ts';
 import {
   factsOf,
   filesOf,

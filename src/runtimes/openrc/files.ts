@@ -1,11 +1,11 @@
 /** OpenRC's files of a member: the service script and its settings. */
 
-import { quote } from '../base/quote.ts';
-import { sha256 } from '../base/sha256.ts';
-import { renderDiskWait } from './data-disk.ts';
-import type { Layout } from './layout.ts';
-import { renderHeader } from './render.ts';
-import type { EnvironmentVariable, Setting } from './setting.ts';
+import { quote } from '../../base/quote.ts';
+import { sha256 } from '../../base/sha256.ts';
+import { renderDiskWait } from '../../etcd/data-disk.ts';
+import { renderHeader } from '../../etcd/render.ts';
+import type { EnvironmentVariable, Setting } from '../../etcd/setting.ts';
+import type { Layout } from '../layout.ts';
 
 /**
  * Environment variable of a member under OpenRC: checksum of the files that it was started with. etcd itself reads no variable

@@ -3,8 +3,10 @@
  * a separate configuration, and a systemd drop-in that starts the kubelet with it.
  */
 import { stringify } from 'yaml';
-import { quoteUnitWord } from '../base/quote.ts';
-import { renderHeader } from './render.ts';
+import type { HostFacts } from '../../base/facts.ts';
+import { quoteUnitWord } from '../../base/quote.ts';
+import { renderHeader } from '../../etcd/render.ts';
+import type { RuntimeHost } from '../types.ts';
 
 /** Sockets of the container runtimes that a kubelet can use, in order of preference. */
 export const RUNTIME_SOCKETS = [
@@ -44,3 +46,10 @@ Restart=always
 /** @returns the folder whose manifests that kubelet runs, undefined when its configuration names none */
 export const readStaticPodPath = (config: string): string | undefined =>
   /^staticPodPath:[ \t]*["']?([^"'\s#]+)/m.exec(config)?.[1]?.replace(/(.)\/$/, '$1');
+
+export const findRuntimeSocket = ({ files }: HostFacts): string | undefined =>
+  RUNTIME_SOCKETS.find((path) => files[path] !== undefined);
+
+/** Whether the kubelet belongs to a Kubernetes. With our drop-in it serves etcd only. */
+export const isKubernetesNode = ({ facts: { files }, layout }: RuntimeHost): boolean =>
+  files[NODE_CONFIG] !== undefined && files[layout.kubelet?.dropIn ?? ''] === undefined;

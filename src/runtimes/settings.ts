@@ -1,26 +1,22 @@
 /** Builds a member's settings in the order in which they are written. */
 import { isIP } from 'node:net';
+import { getUnsupportedArch } from '../etcd/arch.ts';
+import { buildKubeadmSettings } from '../etcd/kubeadm-settings.ts';
+import { formatUrlHost, listMembers } from '../etcd/members.ts';
+import type { EnvironmentVariable, Setting } from '../etcd/setting.ts';
+import { ALLOWED_NAME_FLAGS } from '../etcd/setting.ts';
+import { compareVersions } from '../etcd/versions.ts';
 import { isLoopback } from '../pki/ip.ts';
 import type { Anchor } from '../pki/types.ts';
 import { METRICS_URL } from '../profile/names.ts';
 import type { Profile, ProfileHost } from '../profile/schema.ts';
-import { getUnsupportedArch } from './arch.ts';
-import { buildKubeadmSettings } from './kubeadm-settings.ts';
+import { getRuntime } from './index.ts';
 import type { Layout } from './layout.ts';
-import { formatUrlHost, listMembers } from './members.ts';
-import type { EnvironmentVariable, Setting } from './setting.ts';
-import { compareVersions } from './versions.ts';
 
 export type PeerScheme = 'http' | 'https';
 
 /** By port: the name that a client's certificate must have. */
 export type AllowedNames = Profile['ca']['allowedNames'];
-
-/** Since etcd 3.4. On the peer port both ends of a connection check the name (client/pkg/transport, TLSInfo.baseConfig). */
-export const ALLOWED_NAME_FLAGS = {
-  client: 'client-cert-allowed-hostname',
-  peer: 'peer-cert-allowed-hostname',
-} as const satisfies Record<keyof AllowedNames, string>;
 
 /**
  * Every flag of a member, each once: etcd exits when a flag is set both in the environment and on the command line, so
@@ -60,9 +56,9 @@ export function buildMemberSettings(
   // etcd binds to addresses only ("expected IP in URL for binding"). If the address appears late after boot, etcd exits and
   // the service manager restarts it until the address exists.
   const address = formatUrlHost(host.address);
-  const pod = layout.kind === 'static-pod';
+  const { followsKubeadm } = getRuntime(layout);
   const own = isLoopback(host.address) ? [] : [isIP(host.address) === 6 ? '[::1]' : '127.0.0.1'];
-  const addresses = pod ? [...own, address] : [address, ...own];
+  const addresses = followsKubeadm ? [...own, address] : [address, ...own];
   // Static pods have the member's own https URL last, as kubeadm's annotation needs it.
   const schemes = profile.etcd.plainHttp ? ['http', 'https'] : ['https'];
   const clientUrls = schemes.flatMap((scheme) => addresses.map((each) => `${scheme}://${each}:${member.clientPort}`));
@@ -78,7 +74,7 @@ export function buildMemberSettings(
     ],
     ['listen-peer-urls', `${peerScheme}://${address}:${member.peerPort}`],
     ['initial-advertise-peer-urls', member.peerUrl.replace(/^https/, peerScheme)],
-    ['listen-metrics-urls', metricsUrlOf(profile, host, pod)],
+    ['listen-metrics-urls', getMetricsUrl(profile, host, followsKubeadm)],
     ['initial-cluster', members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')],
     ['initial-cluster-state', joins ? 'existing' : 'new'],
     ['initial-cluster-token', token],
@@ -97,8 +93,8 @@ export function buildMemberSettings(
     }),
     ...getDefaultCompaction(profile),
     // Last, since a profile that was read back from members has it among its extraArgs.
-    ...loggerOf(profile, version),
-    ...(pod ? buildKubeadmSettings(version, profile.etcd.extraArgs) : []),
+    ...getLoggerSettings(profile, version),
+    ...(followsKubeadm ? buildKubeadmSettings(version, profile.etcd.extraArgs) : []),
     ...Object.entries(profile.etcd.extraArgs)
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([flag, value]): Setting => [flag, String(value)]),
@@ -106,13 +102,13 @@ export function buildMemberSettings(
 }
 
 /** Like kubeadm, static pods use the loopback address of the same family as their own address. */
-function metricsUrlOf({ etcd }: Profile, { address, metricsUrl }: ProfileHost, pod: boolean): string {
+function getMetricsUrl({ etcd }: Profile, { address, metricsUrl }: ProfileHost, followsKubeadm: boolean): string {
   const url = (metricsUrl ?? etcd.metricsUrl).replace(/\/$/, '');
-  return pod && isIP(address) === 6 && url === METRICS_URL ? 'http://[::1]:2381' : url;
+  return followsKubeadm && isIP(address) === 6 && url === METRICS_URL ? 'http://[::1]:2381' : url;
 }
 
 /** 3.4 logs by capnslog by default, which omits why handshakes fail. zap is the default since 3.5. */
-function loggerOf(profile: Profile, version: string): Setting[] {
+function getLoggerSettings(profile: Profile, version: string): Setting[] {
   const needed =
     compareVersions(version, '3.4.0') >= 0 &&
     compareVersions(version, '3.5.0') < 0 &&

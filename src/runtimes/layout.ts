@@ -1,8 +1,9 @@
 /** Where a member's files lie on its host, their owners and modes, and the service that runs the member. */
 import { posix } from 'node:path';
 import type { InitSystem } from '../base/facts.ts';
+import { INIT_NAMES, isInitName } from '../base/facts.ts';
 import type { Anchor, LeafRole, LeafSpec } from '../pki/types.ts';
-import { usesKubeadmLayout } from '../profile/kubeadm.ts';
+import { usesKubeadmLayout, usesStaticPods } from '../profile/kubeadm.ts';
 import type { Profile, ProfileHost } from '../profile/schema.ts';
 
 /** The embedded cluster of `try`: every member's files live in `ROOT/MEMBER/`. */
@@ -33,9 +34,11 @@ export interface PairPaths {
 /** Names one of a host's certificates: the last part of its leaf id. `apiserver`: kubeadm's apiserver-etcd-client. */
 export type Slot = LeafRole | 'apiserver';
 
+export type RuntimeName = Exclude<Profile['runtime'], 'auto'>;
+
 export interface Layout {
   /** What runs the member: its own systemd unit or OpenRC service, the kubelet, or the wizard's process. */
-  kind: 'systemd' | 'openrc' | 'static-pod' | 'embedded';
+  kind: RuntimeName | 'embedded';
   /** Name of the service without `.service`; absent where no service manager runs the member. */
   serviceName?: string;
   /** Environment file, etcd's YAML file, or the kubelet's manifest, with the member's whole configuration. */
@@ -97,17 +100,27 @@ export function getLayout(
   const { dataDir = profile.etcd.dataDir, walDir = profile.etcd.walDir } = own ?? {};
   if (dataDir !== profile.etcd.dataDir || walDir !== profile.etcd.walDir)
     return getLayout({ ...profile, etcd: { ...profile.etcd, dataDir, walDir } }, host);
-  if (profile.runtime === 'static-pod' || profile.topology === 'stacked') return staticPodLayout(profile);
-  return (profile.runtime === 'auto' ? host.init : profile.runtime) === 'openrc'
-    ? openrcLayout(profile)
-    : systemdLayout(profile);
+  return LAYOUTS[selectRuntimeName(profile, host.init)](profile);
+}
+
+const LAYOUTS: Record<RuntimeName, (profile: Profile) => Layout> = {
+  systemd: systemdLayout,
+  openrc: openrcLayout,
+  'static-pod': staticPodLayout,
+};
+
+/** The profile's runtime, else the host's init system. A host with an unknown one is planned as systemd, and preflight stops there. */
+export function selectRuntimeName(profile: Profile, init?: InitSystem): RuntimeName {
+  if (usesStaticPods(profile)) return 'static-pod';
+  if (profile.runtime !== 'auto') return profile.runtime;
+  return isInitName(init) ? init : 'systemd';
 }
 
 /** Every layout that a host may have, the likeliest first, for use before its facts are known. */
 export const listPossibleLayouts = (profile: Profile, host: Pick<ProfileHost, 'name'>, embedded?: Embedded): Layout[] =>
-  (['systemd', 'openrc'] as const)
-    .map((init) => getLayout(profile, { name: host.name, init }, embedded))
-    .filter(({ kind }, index, [first]) => index === 0 || kind !== first?.kind);
+  INIT_NAMES.map((init) => getLayout(profile, { name: host.name, init }, embedded)).filter(
+    ({ kind }, index, [first]) => index === 0 || kind !== first?.kind,
+  );
 
 export function getPairPaths({ certificates }: Pick<Layout, 'certificates'>, { id }: LeafSpec): PairPaths {
   const paths = certificates[id.slice(id.lastIndexOf('/') + 1) as Slot];
@@ -123,6 +136,13 @@ const dataPaths = ({ etcd: { dataDir, walDir } }: Profile): Pick<Layout, 'dataDi
 /** The folders of a member's data, which belong together: one without the other is worthless. */
 export const listDataFolders = ({ dataDir, walDir }: Pick<Layout, 'dataDir' | 'walDir'>): string[] =>
   walDir === undefined || walDir.startsWith(`${dataDir}/`) ? [dataDir] : [dataDir, walDir];
+
+/**
+ * etcd makes the folder of a separate log by renaming another one beside it (server/storage/wal, renameWAL), so it has to write into
+ * the folder above.
+ */
+export const listWritablePaths = (layout: Pick<Layout, 'dataDir' | 'walDir'>): string[] =>
+  listDataFolders(layout).map((path) => (path === layout.walDir ? posix.dirname(path) : path));
 
 /** Where the data of a snapshot are made, in the file system of the present ones. */
 export const getRestoreFolder = ({ dataDir }: Pick<Layout, 'dataDir'>): string =>

@@ -1,6 +1,6 @@
 ## The kubelet ignores dot files, so it never sees an incomplete manifest. An etcd with wrong settings ends within a second. Whether a
 ## running one joins its cluster is verified by dialling it.
-. ./kubelet-common.sh
+. ./common.sh
 
 if [ "$(systemctl show -p NeedDaemonReload -- kubelet.service)" != NeedDaemonReload=no ]; then
   systemctl daemon-reload && systemctl restart kubelet.service || exit 70

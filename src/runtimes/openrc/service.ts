@@ -1,9 +1,9 @@
 /** A member run by OpenRC's supervise-daemon. */
 import { t } from '../../base/language.ts';
-import type { Layout } from '../../etcd/layout.ts';
-import COMMON from './openrc-common.sh';
-import START from './openrc-start.sh';
-import type { ServiceManager } from './service.ts';
+import type { Layout } from '../layout.ts';
+import type { ServiceManager } from '../types.ts';
+import COMMON from './common.sh';
+import START from './start.sh';
 
 const STOP = `${COMMON}
 halt`;

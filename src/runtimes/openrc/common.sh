@@ -2,7 +2,7 @@
 ## service without script. A service whose supervisor is gone counts as started until `zap` resets it.
 set -u
 service=$1 argument=$2
-. ./find-member.sh
+. ../find-member.sh
 state() {
   rc-service --ifexists -- "$service" status >/dev/null 2>&1
   case $? in 0) echo started ;; 3) echo stopped ;; 4) echo stopping ;; 8) echo starting ;; 16) echo inactive ;; 32) echo crashed ;; 64) echo 'without its supervisor' ;; *) echo unknown ;; esac

@@ -1,7 +1,7 @@
 ## $3 `start` or `restart`, $4 seconds, $5 the service script. etcd does not notify OpenRC when it is ready. With wrong settings it
 ## ends within two seconds and its supervisor restarts it. Whether a running one joins its cluster is verified by dialling it.
 ## Exits: 71 no script, 72 etcd keeps ending, 73 start timed out.
-. ./openrc-common.sh
+. ./common.sh
 
 limit=$4
 [ -x "$5" ] || exit 71

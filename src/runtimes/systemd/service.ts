@@ -2,8 +2,8 @@
 
 import { fillScript } from '../../base/fill-script.ts';
 import { t } from '../../base/language.ts';
-import type { ServiceManager } from './service.ts';
-import startTemplate from './systemd-start.sh';
+import type { ServiceManager } from '../types.ts';
+import startTemplate from './start.sh';
 
 /** While a package is installed: lets systemd refuse to start and stop the member. A killed installation leaves it. */
 export const REFUSAL = '/run/systemd/system/etcd.service.d/etcd-wizard-installs.conf';

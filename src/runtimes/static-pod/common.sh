@@ -2,7 +2,7 @@
 set -u
 manifest=$1 waiting=$2 argument="--data-dir=$3" limit=$4
 folder=${manifest%/*}
-. ./find-member.sh
+. ../find-member.sh
 began=$(date +%s)
 late() { [ $(($(date +%s) - began)) -ge "$limit" ]; }
 # A waiting manifest is newer than the active one.

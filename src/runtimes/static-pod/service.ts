@@ -3,11 +3,11 @@
  * stops it. Meanwhile the manifest waits beside that folder.
  */
 import { t } from '../../base/language.ts';
-import type { Layout } from '../../etcd/layout.ts';
-import COMMON from './kubelet-common.sh';
-import LOGS from './kubelet-logs.sh';
-import START from './kubelet-start.sh';
-import type { ServiceManager } from './service.ts';
+import type { Layout } from '../layout.ts';
+import type { ServiceManager } from '../types.ts';
+import COMMON from './common.sh';
+import LOGS from './logs.sh';
+import START from './start.sh';
 
 const STOP = `${COMMON}out`;
 

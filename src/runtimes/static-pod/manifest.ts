@@ -5,14 +5,15 @@
 
 import { posix } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { isNestedTooDeeply } from '../base/yaml-limits.ts';
-import { getDiskFile } from './data-disk.ts';
-import { getField, toArray } from './launch-config.ts';
-import type { Layout } from './layout.ts';
-import { getPort } from './members.ts';
-import { listWritablePaths, renderHeader } from './render.ts';
-import { type EnvironmentVariable, type Setting, toVariableName } from './setting.ts';
-import { compareVersions } from './versions.ts';
+import { isNestedTooDeeply } from '../../base/yaml-limits.ts';
+import { getDiskFile } from '../../etcd/data-disk.ts';
+import { getField, toArray } from '../../etcd/launch-config.ts';
+import { getPort } from '../../etcd/members.ts';
+import { renderHeader } from '../../etcd/render.ts';
+import { type EnvironmentVariable, parseFlagVariables, type Setting } from '../../etcd/setting.ts';
+import { compareVersions } from '../../etcd/versions.ts';
+import type { Layout } from '../layout.ts';
+import { listWritablePaths } from '../layout.ts';
 
 /** Kubernetes' own build of etcd, kubeadm's default. */
 export const getEtcdImage = (version: string): string => `registry.k8s.io/etcd:${version}-0`;
@@ -137,16 +138,6 @@ function probesOf(version: string, metricsUrl: string) {
     },
     ...(named && { ports: [{ containerPort: port, name: 'probe-port', protocol: 'TCP' }] }),
   };
-}
-
-/** @returns the flags of a command line as etcd's variables, the last value of each */
-export function parseFlagVariables(argv: readonly string[]): Record<string, string> {
-  return Object.fromEntries(
-    argv.flatMap((word) => {
-      const [, flag, value] = /^--?([a-z][a-z0-9-]*)=(.*)$/s.exec(word) ?? [];
-      return flag === undefined ? [] : [[toVariableName(flag), value ?? '']];
-    }),
-  );
 }
 
 /**

@@ -1,0 +1,61 @@
+/** What an init system has to provide: it runs the member's service or agent, other services, and the host's timers. */
+import type { HostFacts, InitName } from '../base/facts.ts';
+import type { HostTimer, HostTimerFiles } from '../etcd/host-timers.ts';
+
+/** Commands are as a user would type them. Services are named without a suffix. */
+export interface Init {
+  name: InitName;
+  /** Its name in messages. */
+  title: string;
+  /** The service's name in messages. */
+  label(service: string): string;
+  /** The service's name as an argument of `scripts`. */
+  getUnitName(service: string): string;
+  enable(service: string): string;
+  start(service: string, verb: 'start' | 'restart' | 'stop'): string;
+  /** Stops it, too. */
+  disable(service: string): string[];
+  /** Makes it read changed files of services again. */
+  reload: string[];
+  /** For services that are not ours. `$1` is the service; `$2` of `startAgain` is `enabled` if it started at boot. */
+  scripts: { stop: string; startAgain: string };
+  /** Keeps etcd's package from starting its default member during the installation. */
+  packageHold: { why: string; commands: string[] };
+
+  /** Enables the host's time service, or installs one if it has none. */
+  enableTimeService(facts: Pick<HostFacts, 'clock' | 'package'>): string[];
+  restartTimeService(unit: string): string;
+
+  /** It has no timers of its own, so cron starts their scripts. */
+  needsCron: boolean;
+  renderTimer(timer: HostTimer, starter: Starter): HostTimerFiles;
+  /** The service that has to be enabled for a timer; undefined if its file is enough. */
+  getTimerService(timer: HostTimer): string | undefined;
+  disableTimer(timer: HostTimer): string[];
+}
+
+/** How a timer starts its script. */
+export interface Starter {
+  /** The first line of each file. */
+  header: string;
+  /** Alpine's cron has folders of its own. */
+  isAlpine: boolean;
+  script: string;
+  /** What it does, for systemd's unit and timer. */
+  description: string;
+  timerDescription: string;
+  /** Why the hosts of a cluster start at different times. Absent: they start together, every two minutes. */
+  delayReason?: string;
+  /** Seconds that cron's job waits; systemd has a random delay. */
+  delay?: number;
+  limits: Limits;
+}
+
+/** What systemd leaves to root's script. */
+export interface Limits {
+  /** Folders that it may change, beside that of the timer. */
+  writes: readonly string[];
+  capabilities: readonly string[];
+  /** Further lines of the unit. */
+  more?: readonly string[];
+}

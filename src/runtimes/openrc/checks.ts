@@ -1,0 +1,50 @@
+/** Preflight checks of members under OpenRC. */
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { ALLOWED_NAME_FLAGS } from '../../etcd/setting.ts';
+import { findFlagProblem } from '../../etcd/versions.ts';
+import { findValueProblem, findYamlProblem } from '../../etcd/yaml.ts';
+import type { RuntimeCheck } from '../types.ts';
+
+/** In kubeadm's layout keys belong to root. systemd gives etcd the capability to read them; not every OpenRC can. */
+export const checkKeyAccess: RuntimeCheck = (all) => {
+  const hosts = all.filter(({ layout }) => layout.keyFile.owner === 'root');
+  return [
+    hosts.length > 0 && {
+      id: 'openrc-layout',
+      hosts,
+      what: t`On ${formatList(hosts)} etcd could not read keys in kubeadm’s layout.`,
+      why: t`There they belong to root alone; under OpenRC etcd runs as the user etcd, without a capability to read them.`,
+      remedy: [t`Set certificates.directory to another folder, such as /etc/etcd/ssl.`],
+    },
+  ];
+};
+
+/** etcd silently ignores unknown keys of its configuration file. */
+export const checkYamlFlags: RuntimeCheck = (hosts, profile) => {
+  const wanted = [
+    ...Object.entries(profile.etcd.extraArgs).map(
+      ([flag, value]) => [`etcd.extraArgs.${flag}`, flag, `${value}`] as const,
+    ),
+    ...(['client', 'peer'] as const).flatMap((port) => {
+      const name = profile.ca.allowedNames[port];
+      return name === undefined ? [] : [[`ca.allowedNames.${port}`, ALLOWED_NAME_FLAGS[port], name] as const];
+    }),
+  ];
+  return hosts.flatMap(({ name, version }) =>
+    wanted.map(([field, flag, value]) => {
+      // Unknown flags and invalid values have a finding that covers all hosts.
+      if (version === undefined || findFlagProblem(flag, version) || findValueProblem(flag, value)) return false;
+      const problem = findYamlProblem(flag, value, version);
+      return (
+        problem !== undefined && {
+          id: 'yaml-flag',
+          hosts: [{ name }],
+          what: t`etcd ${version} on ${name} would not take ${field} from its configuration file.`,
+          why: t`${problem}. etcd itself would go on without it, or end.`,
+          remedy: [t`Correct it in the profile, or leave it out.`],
+        }
+      );
+    }),
+  );
+};

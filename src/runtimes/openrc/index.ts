@@ -1,0 +1,53 @@
+/** A member that runs as an OpenRC service, with its settings in etcd's YAML file. */
+import { t } from '../../base/language.ts';
+import { readYaml, renderYaml } from '../../etcd/yaml.ts';
+import { describeOwnService } from '../own-service.ts';
+import type { HostRuntime } from '../types.ts';
+import { withDisks } from '../with-disks.ts';
+import { checkKeyAccess, checkYamlFlags } from './checks.ts';
+import { computeStartChecksum, renderServiceScript, renderServiceSettings, START_CHECKSUM_VARIABLE } from './files.ts';
+import { OPENRC_INIT } from './init.ts';
+import { getOpenrc } from './service.ts';
+
+export const OPENRC: HostRuntime = {
+  ...describeOwnService(OPENRC_INIT),
+  isActiveOnlyWithEtcd: false,
+  checks: { layout: checkKeyAccess, settings: checkYamlFlags },
+  listInspectedFiles: ({ unitFile, openrc }) => [unitFile, openrc?.settingsFile],
+  listOverrides: () => [],
+  planRemoval: ({ layout }) => ({ steps: [], files: [layout.unitFile, layout.openrc?.settingsFile] }),
+  listPostWriteCommands: ({ serviceName = '' }, { enable }) => (enable ? [OPENRC_INIT.enable(serviceName)] : []),
+  buildPostWriteScript: ({ serviceName }, { enable }) =>
+    enable ? `rc-update -q add ${serviceName} default` : undefined,
+  getServiceManager: getOpenrc,
+
+  renderFiles({ cluster, version, settings, environment, hasRevocations }, host) {
+    const { layout, binary } = host;
+    const { confFile, conf, unitFile, unit, openrc } = layout;
+    if (!unitFile || !unit || !openrc) throw new RangeError('this layout has no OpenRC service');
+    // etcd takes no list of revoked certificates from a configuration file, and no flags beside one.
+    const comment = hasRevocations
+      ? `Not read by etcd, which would take no revoked certificates from here: ${unitFile} has the same as flags.`
+      : undefined;
+    const script = withDisks(host, unitFile, (disks) =>
+      renderServiceScript(cluster, layout, binary, disks, hasRevocations ? settings : []),
+    );
+    return [
+      { path: confFile, text: renderYaml(cluster, settings, version, comment), owned: conf },
+      { path: unitFile, text: script, owned: unit },
+      { path: openrc.settingsFile, text: renderServiceSettings(cluster, layout, environment), owned: conf },
+    ];
+  },
+
+  readConfiguration(text) {
+    const variables = readYaml(text);
+    return variables && { variables };
+  },
+
+  // With a configuration file etcd reads neither flags nor variables. The checksum in its environment identifies its files.
+  readProcessSettings: () => ({}),
+  listRestartReasons: ({ process }, { changedSettings, wanted }) =>
+    process?.environment[START_CHECKSUM_VARIABLE] === computeStartChecksum(wanted.map(({ text }) => text))
+      ? []
+      : [changedSettings ?? t`its files changed since it was started`],
+};

@@ -1,0 +1,21 @@
+/** What runtimes have in common whose members are services of the host's init system. */
+import { t } from '../base/language.ts';
+import { parseFlagVariables } from '../etcd/setting.ts';
+import type { Init } from './init-types.ts';
+import type { Runtime } from './types.ts';
+
+export const describeOwnService = (init: Init) =>
+  ({
+    init,
+    wrongInitRemedy: t`Take runtime out of the profile: each host’s own is found by itself.`,
+    runsImage: false,
+    hasAgent: false,
+    followsKubeadm: false,
+    refusesUnknownSettings: false,
+    readProcessSettings: ({ environment, argv }) => ({ ...environment, ...parseFlagVariables(argv) }),
+    isStarted: ({ service }) => service !== undefined && !['inactive', 'failed'].includes(service.active),
+    isShared: () => false,
+    listStartCommands: ({ serviceName }, isRunning) =>
+      serviceName === undefined ? [] : [init.start(serviceName, isRunning ? 'restart' : 'start')],
+    listStopCommands: ({ serviceName = '' }) => [init.start(serviceName, 'stop')],
+  }) satisfies Partial<Runtime>;

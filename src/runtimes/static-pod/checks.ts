@@ -1,0 +1,83 @@
+/** Checks of the kubelet for static pods: installation, container runtime and manifest folder. */
+
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { getEtcdPackages } from '../../etcd/packages.ts';
+import { toRootCommands } from '../../hosts/service-commands.ts';
+import { MANIFESTS } from '../layout.ts';
+import { SYSTEMD_INIT } from '../systemd/init.ts';
+import type { Blocker, RuntimeCheck, RuntimeHost } from '../types.ts';
+import { findRuntimeSocket, isKubernetesNode, NODE_CONFIG, RUNTIME_SOCKETS, readStaticPodPath } from './kubelet.ts';
+
+export const checkKubelet: RuntimeCheck = (hosts, profile) => {
+  const { install = 'present' } = profile.etcd;
+  const stacked = profile.topology === 'stacked';
+  const unknown = hosts.filter(({ version }) => version === undefined);
+  // Without systemd the kubelet cannot work anyway, and the missing systemd is reported.
+  const able = hosts.filter(({ facts }) => facts.init === SYSTEMD_INIT.name);
+  const missing = able.filter(({ facts, service }) => facts.kubelet === undefined || service?.exists !== true);
+  return [
+    install !== 'present' && {
+      id: 'static-pod-install',
+      hosts: [],
+      what: t`etcd.install: ${install} does not go with runtime: static-pod.`,
+      why: t`The kubelet runs etcd from a container image, which it fetches by itself; nothing is installed on the host.`,
+      remedy: [t`Set etcd.install to present in the profile, and etcd.version to the version of the image.`],
+    },
+    unknown.length > 0 && {
+      id: 'static-pod-version',
+      hosts: unknown,
+      what: t`The profile does not say which etcd the static pods are to run.`,
+      why: t`etcd’s settings depend on the version, and the image’s name ends in it.`,
+      remedy: [
+        t`Set etcd.version to the one that kubeadm would take; where kubeadm is installed it says so:`,
+        'kubeadm config images list',
+      ],
+    },
+    missing.length > 0 && {
+      id: 'kubelet-missing',
+      hosts: missing,
+      what: t`The kubelet is not installed on ${formatList(missing)}, or has no service there.`,
+      why: t`With ${stacked ? 'topology: stacked' : 'runtime: static-pod'} the kubelet starts etcd.`,
+      remedy: [
+        t`Install the package kubelet from Kubernetes’ repository, or ${stacked ? t`have etcd run without it: set topology to external` : t`set runtime to systemd`} in the profile.`,
+      ],
+    },
+    checkContainerRuntime(able),
+    ...able.map(checkManifestFolder),
+  ];
+};
+
+function checkContainerRuntime(hosts: readonly RuntimeHost[]): Blocker | false {
+  const lacking = hosts.filter((host) => !isKubernetesNode(host) && findRuntimeSocket(host.facts) === undefined);
+  const [first] = lacking;
+  if (first === undefined) return false;
+  const { install = 'apt-get install' } = getEtcdPackages(first.facts.package.manager) ?? {};
+  return {
+    id: 'runtime-missing',
+    hosts: lacking,
+    what: t`No container runtime runs on ${formatList(lacking)}.`,
+    why: t`The kubelet starts etcd in a container. None of ${formatList(RUNTIME_SOCKETS)} is there.`,
+    remedy: [
+      t`Install and start one on the host, for example:`,
+      ...toRootCommands(first.facts, [`${install} containerd`]),
+    ],
+  };
+}
+
+/** The kubelet of a Kubernetes is not changed. */
+function checkManifestFolder(host: RuntimeHost): Blocker | false {
+  const { name, facts } = host;
+  const folder = isKubernetesNode(host) ? readStaticPodPath(facts.files[NODE_CONFIG]?.content ?? '') : MANIFESTS;
+  if (folder === MANIFESTS) return false;
+  return {
+    id: 'static-pod-path',
+    hosts: [host],
+    what:
+      folder === undefined
+        ? t`The kubelet on ${name} reads no static pods, also not from ${MANIFESTS}.`
+        : t`The kubelet on ${name} reads static pods from ${folder}, not from ${MANIFESTS}.`,
+    why: t`${NODE_CONFIG} says so; it belongs to the Kubernetes of that host and is not changed.`,
+    remedy: [t`Set staticPodPath: ${MANIFESTS} in it and restart the kubelet, or choose another host.`],
+  };
+}

@@ -1,0 +1,140 @@
+/** A member that the kubelet runs as a static pod, with its settings as flags in the manifest. */
+import { posix } from 'node:path';
+import { t } from '../../base/language.ts';
+import { quote, quoteAll } from '../../base/quote.ts';
+import { getDiskFile, readDisks } from '../../etcd/data-disk.ts';
+import { parseFlagVariables, type Setting } from '../../etcd/setting.ts';
+import { type Layout, MANIFESTS } from '../layout.ts';
+import { SYSTEMD_INIT } from '../systemd/init.ts';
+import { buildUnitScript, listUnitCommands } from '../systemd/post-write.ts';
+import type { FileWrite, HostRuntime, HostText, RuntimeHost, WrittenFile } from '../types.ts';
+import { withDisks } from '../with-disks.ts';
+import { checkKubelet } from './checks.ts';
+import {
+  findRuntimeSocket,
+  isKubernetesNode,
+  NODE_CONFIG,
+  RUNTIME_SOCKETS,
+  renderKubeletConfig,
+  renderKubeletDropIn,
+} from './kubelet.ts';
+import { getEtcdImage, readStaticPod, renderStaticPod } from './manifest.ts';
+import { getKubelet } from './service.ts';
+
+export const STATIC_POD: HostRuntime = {
+  init: SYSTEMD_INIT,
+  wrongInitRemedy: t`The kubelet is set up as a unit of systemd: use hosts with systemd.`,
+  runsImage: true,
+  hasAgent: true,
+  followsKubeadm: true,
+  refusesUnknownSettings: true,
+  isActiveOnlyWithEtcd: false,
+  checks: { installation: checkKubelet },
+  listInspectedFiles: ({ waitingFile, kubelet }) => [
+    waitingFile,
+    kubelet?.configFile,
+    kubelet?.dropIn,
+    NODE_CONFIG,
+    ...RUNTIME_SOCKETS,
+  ],
+  readConfiguration: readStaticPod,
+  isStarted: ({ facts, layout }) => facts.files[layout.confFile] !== undefined,
+  isShared: isKubernetesNode,
+  listOverrides: () => [],
+  getServiceManager: getKubelet,
+
+  renderFiles(member, host) {
+    const { layout, image = getEtcdImage(member.version) } = host;
+    const settings = keepInitialMembers(member.settings, host);
+    const text = withDisks(host, layout.confFile, (disks) =>
+      renderStaticPod({ ...member, settings, layout, image, disks }),
+    );
+    return [{ path: layout.confFile, text, owned: layout.conf }, ...renderKubeletFiles(member.cluster, host)];
+  },
+
+  // A pod's environment may name services of the cluster that it is in; only what its manifest sets is etcd's.
+  readProcessSettings: ({ environment, argv }, wanted) => ({
+    ...Object.fromEntries(Object.entries(environment).filter(([name]) => name in wanted)),
+    ...parseFlagVariables(argv),
+  }),
+
+  listRestartReasons(host, { changedSettings, written }) {
+    const manifest = changedSettings ?? (findManifest(host.layout, written) && t`the manifest changed`);
+    const isUnitChanged = host.service?.needsReload === true && !isKubernetesNode(host);
+    return [...(manifest ? [manifest] : []), ...(isUnitChanged ? [t`the unit changed`] : [])];
+  },
+
+  planRemoval({ facts, layout: { kubelet } }) {
+    const isOurs = facts.files[kubelet?.dropIn ?? ''] !== undefined;
+    const stop = {
+      id: 'stop-kubelet',
+      title: t`stop the kubelet for good`,
+      why: t`It ran nothing but etcd.`,
+      commands: ['systemctl disable --now kubelet'],
+    };
+    return { steps: isOurs ? [stop] : [], files: [kubelet?.dropIn, kubelet?.configFile] };
+  },
+
+  listStartCommands: ({ confFile, waitingFile }, isRunning) => [
+    ...(isRunning ? [`mv ${confFile} ${waitingFile}`] : []),
+    `mv ${waitingFile} ${confFile}`,
+  ],
+  listStopCommands: ({ confFile, waitingFile = '' }) => [quoteAll(['mv', confFile, waitingFile])],
+
+  listPostWriteCommands: (layout, write) => [
+    ...(findManifest(layout, write.written)
+      ? [`# ${layout.confFile} waits as ${layout.waitingFile} until the member is started`]
+      : []),
+    ...listUnitCommands(layout, write, getKubeletSteps(layout, write)),
+  ],
+
+  buildPostWriteScript(layout, write, backupFolder) {
+    const manifest = findManifest(layout, write.written);
+    const prepare = manifest && [
+      getBackupCommand(manifest.path, backupFolder),
+      ...readDisks(manifest.text ?? '').map(getMarkDiskCommand),
+    ];
+    return buildUnitScript(layout, write, { prepare, ...getKubeletSteps(layout, write) });
+  },
+};
+
+/**
+ * The kubelet restarts a pod whose manifest changes. When members join or leave, the others therefore keep their `initial-cluster`,
+ * which etcd ignores once it has data; kubeadm leaves it, too.
+ */
+const keepInitialMembers = (settings: readonly Setting[], { hasStarted, current }: RuntimeHost): Setting[] =>
+  settings.map(([flag, value]) => [
+    flag,
+    flag === 'initial-cluster' && hasStarted ? (current?.ETCD_INITIAL_CLUSTER ?? value) : value,
+  ]);
+
+/** Sets the kubelet up as etcd's service manager, unless it belongs to a Kubernetes. */
+function renderKubeletFiles(cluster: string, host: RuntimeHost): HostText[] {
+  const { facts, layout } = host;
+  if (layout.kubelet === undefined || isKubernetesNode(host)) return [];
+  const { configFile, dropIn, file: owned } = layout.kubelet;
+  const socket = findRuntimeSocket(facts) ?? RUNTIME_SOCKETS[0];
+  return [
+    { path: configFile, text: renderKubeletConfig(cluster, MANIFESTS, socket), owned },
+    { path: dropIn, text: renderKubeletDropIn(cluster, facts.kubelet?.path ?? '/usr/bin/kubelet', configFile), owned },
+  ];
+}
+
+const findManifest = ({ confFile }: Layout, written: readonly WrittenFile[]) =>
+  written.find(({ path }) => path === confFile);
+
+/** The kubelet restarts when its own files change. Containers keep running meanwhile. */
+function getKubeletSteps({ kubelet }: Layout, { written }: FileWrite) {
+  const isChanged = written.some(({ path }) => path === kubelet?.configFile || path === kubelet?.dropIn);
+  return { reload: isChanged, restart: isChanged };
+}
+
+/** etcd may own the disk's root folder. With `set -C` the shell creates nothing through a link. */
+const getMarkDiskCommand = (disk: string): string =>
+  `[ -e ${quote(getDiskFile(disk))} ] || (set -C; : >${quote(getDiskFile(disk))})`;
+
+/** Backs up the active manifest, which is replaced only when the member starts. */
+function getBackupCommand(path: string, backupFolder: string): string {
+  const [from, folder] = [quote(path), quote(posix.join(backupFolder, posix.dirname(path)))];
+  return `[ ! -e ${from} ] || { umask 077; mkdir -p -- ${folder} && cp -p -- ${from} ${folder}/; }`;
+}

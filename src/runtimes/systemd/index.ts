@@ -1,0 +1,52 @@
+/** A member that runs as a systemd unit, with its settings in an environment file. */
+import { t } from '../../base/language.ts';
+import { parseEnvironmentFile } from '../../etcd/environment-file.ts';
+import { renderEnvironmentFile } from '../../etcd/render.ts';
+import { describeOwnService } from '../own-service.ts';
+import type { HostRuntime } from '../types.ts';
+import { SYSTEMD_INIT } from './init.ts';
+import { buildUnitScript, listUnitCommands } from './post-write.ts';
+import { getSystemd } from './service.ts';
+import { renderUnit } from './unit.ts';
+
+/** Foreign drop-ins beside our unit; those of the distribution are elsewhere. Only plain names, since they go into commands. */
+const DROP_IN = /^\/(?:etc|run)\/systemd\/system(?:\.control)?\/[\w@.-]+\.service\.d\/[\w@.+-]+\.conf$/;
+
+export const SYSTEMD: HostRuntime = {
+  ...describeOwnService(SYSTEMD_INIT),
+  isActiveOnlyWithEtcd: true,
+  checks: {},
+  listInspectedFiles: ({ unitFile }) => [unitFile],
+  readConfiguration: (text) => ({ variables: parseEnvironmentFile(text) }),
+  listOverrides: ({ service }) => (service?.fragment ?? '').split(' ').filter((path) => DROP_IN.test(path)),
+  planRemoval: ({ layout }) => ({ steps: [], files: [layout.unitFile] }),
+  getServiceManager: ({ serviceName }) => getSystemd(`${serviceName}.service`),
+
+  renderFiles({ cluster, settings, environment }, { layout, binary, disks }) {
+    const { confFile, conf, unitFile, unit } = layout;
+    return [
+      { path: confFile, text: renderEnvironmentFile(cluster, settings, environment), owned: conf },
+      ...(unitFile && unit ? [{ path: unitFile, text: renderUnit(cluster, layout, binary, disks), owned: unit }] : []),
+    ];
+  },
+
+  listRestartReasons({ layout, process, service }, { changedSettings, written }) {
+    // Our unit gives etcd no flags: they are from the former unit of an adopted member.
+    const hasFlags = (process?.argv.length ?? 0) > 1;
+    const settings = changedSettings ?? (hasFlags ? t`it runs with the flags of its former unit` : undefined);
+    const isUnitWritten = written.some(({ path, changesDisksOnly }) => path === layout.unitFile && !changesDisksOnly);
+    return [...(settings ? [settings] : []), ...(isUnitWritten || service?.needsReload ? [t`the unit changed`] : [])];
+  },
+
+  listPostWriteCommands: (layout, write) =>
+    listUnitCommands(layout, write, { reload: write.written.some(({ path }) => path === layout.unitFile) }),
+
+  // The restart that follows loads a changed unit; until then the next run sees it by systemd's "needs reload". A new unit that replaces
+  // the package's has no such mark, and no restart follows a change of disks, so these two are loaded here.
+  buildPostWriteScript: (layout, write) =>
+    buildUnitScript(layout, write, {
+      reload: write.written.some(
+        ({ path, isNew, changesDisksOnly }) => path === layout.unitFile && (isNew || changesDisksOnly),
+      ),
+    }),
+};

@@ -1,0 +1,52 @@
+/** Loads and enables a unit after its files are written: the member's own, or the kubelet's. */
+import { quote } from '../../base/quote.ts';
+import type { Layout } from '../layout.ts';
+import type { FileWrite } from '../types.ts';
+
+/**
+ * Enabled before the start, so that a power cut between the two leaves no member that stays down after boot. SYSTEMCTL_SKIP_SYSV saves
+ * the second that Debian's update-rc.d takes for an unused init script.
+ */
+const getEnableCommand = (unit: string) =>
+  `export SYSTEMCTL_SKIP_SYSV=1; [ ! -h /run/systemd/system/${unit} ] || systemctl --no-reload unmask --runtime ${unit} 2>/dev/null; systemctl --no-reload enable ${unit} 2>&1`;
+
+/**
+ * systemd reads the file of a unit that it has not loaded by itself. A reload runs all its generators, which takes longer than writing all
+ * files.
+ */
+const getReloadCommand = (unit: string, unitFile: string) =>
+  `[ "$(systemctl show -p FragmentPath -p NeedDaemonReload -- ${unit} | grep -cxF -e NeedDaemonReload=no -e FragmentPath=${quote(unitFile)})" = 2 ] || systemctl daemon-reload`;
+
+interface UnitSteps {
+  /** Commands that run before the unit is enabled. */
+  prepare?: readonly string[];
+  reload: boolean;
+  restart?: boolean;
+}
+
+export const listUnitCommands = (
+  { serviceName }: Layout,
+  { enable }: FileWrite,
+  { reload, restart }: UnitSteps,
+): string[] => [
+  ...(enable || reload ? ['systemctl daemon-reload'] : []),
+  ...(enable ? [`systemctl enable ${serviceName}.service`] : []),
+  ...(restart ? [`systemctl restart ${serviceName}.service`] : []),
+];
+
+export function buildUnitScript(
+  { serviceName, unitFile = '' }: Layout,
+  { enable, relabel }: FileWrite,
+  { prepare = [], reload, restart }: UnitSteps,
+): string | undefined {
+  const unit = `${serviceName}.service`;
+  const steps = [
+    // A failure is ignored: etcd may run all the same, and SELinux denials show if it does not.
+    ...(relabel ? [`restorecon -R -- ${relabel.map(quote).join(' ')} || true`] : []),
+    ...prepare,
+    ...(enable ? [getEnableCommand(unit)] : []),
+    ...(enable || reload ? [getReloadCommand(unit, unitFile)] : []),
+    ...(restart ? [`systemctl restart ${unit}`] : []),
+  ];
+  return steps.length === 0 ? undefined : steps.map((step) => `{ ${step}; }`).join(' && ');
+}

@@ -1,0 +1,64 @@
+/** A systemd timer and the service that it starts. */
+import { quoteUnitWord } from '../../base/quote.ts';
+import type { HostTimer, HostTimerFiles } from '../../etcd/host-timers.ts';
+import type { Limits, Starter } from '../init-types.ts';
+
+/** systemd 247 knows all of it. A folder may be missing while its disk is: the script reports that. */
+const renderLimits = (folder: string, { writes, capabilities, more = [] }: Limits): string =>
+  [
+    'NoNewPrivileges=yes',
+    `CapabilityBoundingSet=${capabilities.join(' ')}`,
+    'ProtectSystem=strict',
+    `ReadWritePaths=${[folder, ...writes].map((path) => quoteUnitWord(`-${path}`)).join(' ')}`,
+    'ProtectHome=read-only',
+    'PrivateTmp=yes',
+    'PrivateDevices=yes',
+    'ProtectHostname=yes',
+    'ProtectClock=yes',
+    'ProtectKernelLogs=yes',
+    'ProtectKernelModules=yes',
+    'ProtectKernelTunables=yes',
+    'ProtectControlGroups=yes',
+    'RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6 AF_NETLINK',
+    'RestrictRealtime=yes',
+    'RestrictSUIDSGID=yes',
+    'LockPersonality=yes',
+    ...more,
+  ].join('\n');
+
+const WATCHING = `OnCalendar=*:0/2
+# All hosts look at the same moment, and so agree on which of them writes.
+AccuracySec=1s`;
+
+export function renderTimerUnits({ unit, starters, folder }: HostTimer, starter: Starter): HostTimerFiles {
+  const { header, script, delayReason } = starter;
+  const service = `${header}
+[Unit]
+Description=${starter.description}
+Wants=network-online.target
+After=network-online.target
+
+[Service]
+Type=oneshot
+ExecStart=${script}
+
+${renderLimits(folder, starter.limits)}
+`;
+  const schedule = `${header}
+[Unit]
+Description=${starter.timerDescription}
+
+[Timer]
+${delayReason === undefined ? WATCHING : `OnCalendar=hourly\n# ${delayReason}\nRandomizedDelaySec=30min\nPersistent=true`}
+
+[Install]
+WantedBy=timers.target
+`;
+  return {
+    files: [
+      { path: starters.service, text: service, mode: 0o644 },
+      { path: starters.timer, text: schedule, mode: 0o644 },
+    ],
+    start: ['systemctl daemon-reload', `systemctl enable --now ${unit}.timer`],
+  };
+}

@@ -1,0 +1,159 @@
+/** What a runtime has to provide. Everything here is pure: scripts are returned as text, and the engine runs them. */
+import type { EtcdProcess, HostFacts, ServiceFact } from '../base/facts.ts';
+import type { EnvironmentVariable, Setting } from '../etcd/setting.ts';
+import type { Profile } from '../profile/schema.ts';
+import type { Init } from './init-types.ts';
+import type { Layout, Ownership } from './layout.ts';
+
+/** What starts a member and keeps it running. */
+export interface Runtime {
+  /** The init system that hosts need for it. */
+  init: Init;
+  /** Advice for hosts that have another init system. */
+  wrongInitRemedy: string;
+  /** etcd comes in a container image and runs as root there; no program is installed on the host. */
+  runsImage: boolean;
+  /** The member has no service of its own. An agent such as the kubelet runs it, and keeps running when the member stops. */
+  hasAgent: boolean;
+  /** Members get the flags and listen addresses that kubeadm gives its own. */
+  followsKubeadm: boolean;
+  /** Settings are command-line flags, so an unknown one keeps etcd from starting. Unknown variables and YAML keys are ignored. */
+  refusesUnknownSettings: boolean;
+  /** The service is active only while etcd runs. A supervisor stays active between restarts. */
+  isActiveOnlyWithEtcd: boolean;
+
+  /** Files and sockets that the plan needs facts of, besides the configuration and the certificates. */
+  listInspectedFiles(layout: Layout): (string | undefined)[];
+  /** Preflight checks of the hosts that use it. Each runs at its place among the general checks. */
+  checks: Partial<Record<'layout' | 'installation' | 'settings', RuntimeCheck>>;
+  /** The member's configuration first, then the files of its service. */
+  renderFiles(member: MemberConfiguration, host: RuntimeHost): HostText[];
+  /** Reads the first file of `renderFiles`. @returns undefined if it is invalid */
+  readConfiguration(text: string): { variables: Record<string, string>; image?: string } | undefined;
+  /** The settings of a running etcd as variables; empty if the process does not show them. */
+  readProcessSettings(process: EtcdProcess, wanted: Readonly<Record<string, string>>): Record<string, string>;
+  /** Why a running member has to be restarted; empty if it runs as its files say. */
+  listRestartReasons(host: RuntimeHost, changes: MemberChanges): string[];
+  /** Whether it runs the member or would start it again. */
+  isStarted(host: RuntimeHost): boolean;
+  /** The agent belongs to another system, such as a Kubernetes, and is left alone. */
+  isShared(host: RuntimeHost): boolean;
+  /** Files of others that change how the service starts etcd. */
+  listOverrides(host: RuntimeHost): string[];
+  /** What `uninstall` does besides stopping the member: steps first, then files to move aside. */
+  planRemoval(host: RuntimeHost): { steps: HostStep[]; files: (string | undefined)[] };
+
+  /** Commands as a user would type them, for the plan. */
+  listStartCommands(layout: Layout, isRunning: boolean): string[];
+  listStopCommands(layout: Layout): string[];
+  listPostWriteCommands(layout: Layout, write: FileWrite): string[];
+  /** The script that does what `listPostWriteCommands` shows, in the round trip that writes the files. */
+  buildPostWriteScript(layout: Layout, write: FileWrite, backupFolder: string): string | undefined;
+}
+
+/** A runtime that a profile can name. Embedded members have a supervisor in this process instead of a service manager. */
+export interface HostRuntime extends Runtime {
+  getServiceManager(layout: Layout): ServiceManager;
+}
+
+/** What a runtime needs to know of a host. */
+export interface RuntimeHost {
+  name: string;
+  facts: HostFacts;
+  layout: Layout;
+  /** The present configuration as etcd's variables. */
+  current?: Record<string, string>;
+  /** The host is ours, and has a write-ahead log. */
+  hasStarted: boolean;
+  service?: ServiceFact;
+  process?: EtcdProcess;
+  /** etcd's present version, or the one that will be installed. */
+  version?: string;
+  binary: string;
+  /** Container image from the profile or the present manifest. Default: Kubernetes' image of that version. */
+  image?: string;
+  /** Mount points of the disks that its data is on, besides the system's own. */
+  disks: string[];
+}
+
+export interface MemberConfiguration {
+  cluster: string;
+  version: string;
+  settings: readonly Setting[];
+  environment: readonly EnvironmentVariable[];
+  /** The settings name a list of revoked certificates. */
+  hasRevocations: boolean;
+}
+
+export interface HostText {
+  path: string;
+  text: string;
+  owned: Ownership;
+}
+
+export interface WrittenFile {
+  path: string;
+  /** Absent for certificates and keys. */
+  text?: string;
+  isNew: boolean;
+  /** It differs only in the disks that the next start waits for. */
+  changesDisksOnly: boolean;
+}
+
+export interface FileWrite {
+  written: readonly WrittenFile[];
+  /** The service has to be enabled at boot. */
+  enable: boolean;
+  /** Paths that need SELinux labels. */
+  relabel?: readonly string[];
+}
+
+export interface MemberChanges {
+  /** Names the settings that differ from the wanted ones; absent if none do. */
+  changedSettings?: string;
+  wanted: readonly HostText[];
+  written: readonly WrittenFile[];
+}
+
+/** Commands that run as shown. */
+export interface HostStep {
+  id: string;
+  title: string;
+  why: string;
+  commands: string[];
+}
+
+/** A problem that stops the run. */
+export interface Blocker {
+  id: string;
+  hosts: readonly { name: string }[];
+  what: string;
+  why: string;
+  remedy: string[];
+}
+
+export type RuntimeCheck = (hosts: readonly RuntimeHost[], profile: Profile) => (Blocker | false)[];
+
+export interface Command {
+  script: string;
+  args: readonly string[];
+  label: string;
+  /** Milliseconds beyond the limit that the script has itself, with a more precise error. */
+  graceMs?: number;
+}
+
+/** The scripts of one service manager. Progress is what they print. */
+export interface ServiceManager {
+  name: string;
+  start(verb: 'start' | 'restart', seconds: string): Command;
+  stop(seconds: string): Command;
+  show: Command;
+  formatState?(lines: string[]): string;
+  logs(count: string): Command;
+  /** Its own log, which has the reason if it did not start etcd in time. */
+  ownLog?: Command;
+  /** By exit status of its scripts. */
+  reasons?: Readonly<Record<number, string>>;
+  /** Lines of progress. Absent: a start prints none, so the state is polled. */
+  progress?: RegExp;
+}
