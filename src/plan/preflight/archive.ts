@@ -1,25 +1,15 @@
-/** Checks of release archives: one for every host, enough free space, and an allowed upgrade. */
+/** Checks of release archives: one for every host, and enough free space. */
 
 import { formatBytes, formatList } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
 import { isReleasedArch } from '../../etcd/arch.ts';
-import { findEtcdSource, getEtcdPackages } from '../../etcd/packages.ts';
+import { findEtcdSource } from '../../etcd/packages.ts';
 import { LINK_FOLDER, PROGRAM_FOLDER, parseReleaseName } from '../../etcd/release.ts';
-import {
-  canDowngrade,
-  compareMembers,
-  compareVersions,
-  findUpgradeProblem,
-  getMinorVersion,
-} from '../../etcd/versions.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
-import { hasLimitedClients } from '../../profile/client-access.ts';
 import { getArchiveSource } from '../archive.ts';
-import { findVersionChange, getPresentVersion } from '../archive-actions.ts';
 import type { Findings, PreflightFinding } from '../finding.ts';
-import { note, stop, warn } from '../finding.ts';
-import { pausesUsers } from '../users.ts';
+import { stop, warn } from '../finding.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 import { adviseOnFreeSpace } from './machine.ts';
@@ -138,120 +128,3 @@ function checkSpace({ name, facts, archive }: HostView): Findings {
     remedy: adviseOnFreeSpace(facts, PROGRAM_FOLDER),
   });
 }
-
-function noteNewest(hosts: readonly HostView[]): Findings {
-  const [first] = hosts;
-  const { refresh } = first ? (getEtcdPackages(first.facts.package.manager) ?? {}) : {};
-  return note('packages-newest', hosts, {
-    what: t`No host knows a later package of etcd than the one that it has.`,
-    why: t`Its list of packages may be old.`,
-    remedy: first && refresh ? [t`To fetch it again, on each host:`, ...toRootCommands(first.facts, [refresh])] : [],
-  });
-}
-
-/** Another version of etcd may continue a member’s data only upwards, one minor version at a time. */
-export const checkUpgrades: Check = (cluster) => {
-  const { input, hosts, profileArg } = cluster;
-  const { allowed } = input;
-  if (allowed.renews !== undefined) return [];
-  const { serving: able = [], storageVersion = [] } = input.observed ?? {};
-  const serving = hosts
-    .flatMap((view) => (able.includes(view.name) ? (getPresentVersion(view) ?? []) : []))
-    .concat(storageVersion);
-  // The leader raises the cluster's version only once it has heard that of every member (etcdserver, decideClusterVersion).
-  const isUndone = allowed.undoesUpgrade === true && able.length < hosts.length;
-  const moving = hosts.flatMap((view) => {
-    const change = findVersionChange(view);
-    // All releases of a minor version fit the data.
-    const mayReturn = view.podVersion !== undefined || allowed.undoesUpgrade === true;
-    if (!change || (mayReturn && getMinorVersion(change.from) === getMinorVersion(change.to))) return [];
-    const problem = findUpgradeProblem(change.from, change.to, isUndone ? [change.to] : serving);
-    return [{ name: view.name, ...change, problem }];
-  });
-  if (allowed.packages === 'upgrade' && moving.length === 0 && hosts.every(({ upgradesPackage }) => !upgradesPackage))
-    return noteNewest(hosts);
-  return [...groupBy(moving, ({ from, to }) => `${from} ${to}`).values()].map((members) => {
-    const [{ from, to, problem }] = members as [(typeof moving)[number]];
-    const view = hosts.find(({ name }) => name === members[0]?.name);
-    const isPod = view?.podVersion !== undefined;
-    const isPackage = !isPod && view?.archive === undefined;
-    const other = isPackage ? t`the package there` : isPod ? t`the profile` : t`the profile’s archive`;
-    const have = t`${formatList(members, t`has`, t`have`)} etcd ${from}; ${other} has ${to}`;
-    if (problem?.kind === 'downgrade')
-      return stop('downgrade', members, {
-        what: t`${have}, which is older.`,
-        why:
-          getMinorVersion(from) === getMinorVersion(to)
-            ? t`A replay never goes back to an older etcd.`
-            : t`Once all members have ${getMinorVersion(from)}, etcd ${getMinorVersion(to)} refuses to start on their data.`,
-        remedy: [
-          isPod
-            ? t`Set etcd.version to ${from} in the profile.`
-            : t`Name an archive of etcd ${from} or later in the profile.`,
-          ...(canDowngrade(from) && compareMembers([from, to]) === 'upgrading'
-            ? [
-                t`Or have etcd prepare the data for the older one, with an etcdctl of 3.6 or later. After some seconds run the same command again:`,
-                `eval "$(etcd-wizard handoff etcdctl ${profileArg})"`,
-                `etcdctl downgrade enable ${getMinorVersion(to)}`,
-              ]
-            : []),
-        ],
-      });
-    if (problem !== undefined)
-      return stop('upgrade-step', members, {
-        what: t`${have}: too far for one step.`,
-        why:
-          problem.first?.split('.').length === 3
-            ? t`etcd’s upgrade guide wants ${problem.first} or later on all members before ${getMinorVersion(to)}: from earlier ones a rolling upgrade can fail, or bring back members that were removed.`
-            : t`etcd is upgraded one minor version at a time; its authors test nothing else.`,
-        remedy:
-          problem.first === undefined
-            ? [t`Follow etcd’s own guide for this upgrade.`]
-            : isPackage
-              ? [
-                  ...(allowed.packages === 'upgrade'
-                    ? []
-                    : [t`Until then do not restart these hosts: etcd ${to} would start.`]),
-                  t`Have etcd ${problem.first} from a release archive first (in the profile etcd.install: archive, and etcd.archives):`,
-                  `etcd-wizard replay ${profileArg}`,
-                  t`From there upgrade by archives, one minor version at a time:`,
-                  `etcd-wizard upgrade ${profileArg} --to X.Y.Z`,
-                ]
-              : [
-                  t`Go to etcd ${problem.first} first (${problem.first.split('.').length === 3 ? t`or later` : t`its latest release`}), then run this profile again.`,
-                ],
-      });
-    if (getMinorVersion(from) === getMinorVersion(to)) return [];
-    if (compareVersions(to, from) < 0)
-      return note('upgrade-undone', members, {
-        what: t`${formatList(members, t`goes`, t`go`)} back from etcd ${from} to ${to}, one member after the other.`,
-        why: t`The cluster still works as ${getMinorVersion(to)}, or does so again, and its data fit both.`,
-      });
-    if (getMinorVersion(from) === '3.4' && input.usesAuth && !pausesUsers(cluster))
-      return stop('upgrade-auth', members, {
-        what: t`etcd’s own users and roles are on.`,
-        why: t`With them etcd has no way from 3.4 to 3.5 member by member: the two write them into their logs in different ways.`,
-        remedy: [
-          t`Switch them off for the time of the upgrade. Meanwhile every client with a certificate may read and write everything:`,
-          'etcdctl auth disable',
-          ...(hasLimitedClients(input.profile)
-            ? [t`Then run the upgrade, which switches them on again at its end.`]
-            : [t`After it:`, 'etcdctl auth enable']),
-        ],
-      });
-    return note('upgrade', members, {
-      what: t`${formatList(members, t`goes`, t`go`)} from etcd ${from} to ${to}, one member after the other.`,
-      why: t`Once all members have the new minor version there is no way back but ${canDowngrade(to) ? t`etcd’s own downgrade, or ` : ''}a snapshot.${allowed.savesSnapshot ? t` One is saved before the first member changes.` : ''}`,
-      remedy: [
-        ...(allowed.savesSnapshot
-          ? []
-          : [t`To have one, before you agree:`, `etcd-wizard snapshot save ${profileArg}`]),
-        ...(getMinorVersion(from) === '3.4' && input.usesAuth === undefined
-          ? [
-              t`Do not agree if etcd’s own users and roles are on (auth enable): etcd has no rolling upgrade from 3.4 then.`,
-            ]
-          : []),
-      ],
-    });
-  });
-};

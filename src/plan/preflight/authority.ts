@@ -9,16 +9,16 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import { getValidity } from '../../pki/expiry.ts';
-import type { Anchor } from '../../pki/types.ts';
+import type { Anchor, CertificateInfo } from '../../pki/types.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
+import type { Profile } from '../../profile/schema.ts';
 import { checkClientCertificates, checkHostCertificates, isDue } from '../certificates.ts';
-import { type PreflightFinding, stop, warn } from '../finding.ts';
-import { chainsTo } from '../leaves.ts';
+import { type Findings, type PreflightFinding, stop, warn } from '../finding.ts';
 import { canSign } from '../rotation.ts';
-import { type ClusterView, type HostView, hasFormerCa, inspectChain, inspectFile, tryInspect } from '../view.ts';
+import { type ClusterView, type HostView, tryInspect } from '../view.ts';
+import { findHolders, findStrangers, hasOwnToken, isOwnName } from './ca-holders.ts';
 import type { Check } from './check.ts';
 import { formatCommand } from './identity.ts';
-import { formatTakeOver } from './occupied.ts';
 
 /** Names several CAs with the same problem in one sentence. */
 const formatCas = ([only, ...more]: readonly Anchor[]): string =>
@@ -29,64 +29,6 @@ const getSnapshotCommands = ({ member, facts, layout: { trust, certificates } }:
   toRootCommands(facts, [
     `env ETCDCTL_API=3 etcdctl --endpoints ${member.clientUrl} --cacert ${trust.client} --cert ${certificates.client.cert} --key ${certificates.client.key} snapshot save /root/etcd.db`,
   ]);
-
-/** True for the name of a CA that etcd-wizard makes for this cluster. */
-const isOwnName = ({ input }: ClusterView, name: string | undefined): boolean =>
-  name?.startsWith(`${input.profile.name} etcd `) === true;
-
-/** Hosts with a CA of this cluster, recognized by our configuration beside it or by the name of our CAs. */
-const findHolders = (cluster: ClusterView, anchor: Anchor) =>
-  cluster.hosts.flatMap((view) => {
-    const path = view.layout.trust[anchor];
-    const info = inspectFile(cluster.input, view.facts.files[path]);
-    const isHolder = view.configuredCluster === cluster.input.profile.name || isOwnName(cluster, info?.commonName);
-    // A CA for peers stays there when one CA has replaced both.
-    const isUsed = view.current === undefined || Object.values(view.current).includes(path);
-    return info && isHolder && isUsed ? [{ name: view.name, view, fingerprint: info.fingerprint }] : [];
-  });
-
-/** Those whose CA this cluster neither has nor had. */
-const findStrangers = (cluster: ClusterView, anchor: Anchor) =>
-  findHolders(cluster, anchor).filter(
-    ({ view, fingerprint }) =>
-      cluster.cas[anchor]?.every((each) => each.fingerprint !== fingerprint) === true &&
-      !hasFormerCa(cluster, view, anchor) &&
-      !isCaFileReplaced(cluster, view, anchor),
-  );
-
-/**
- * True if only the CA file of one host differs: most hosts have this cluster's CA, and it signed that host's certificates. Then the
- * file is damaged, and the host belongs to this cluster. Without the doctor's finding a run stops there.
- */
-function isCaFileReplaced(cluster: ClusterView, view: HostView, anchor: Anchor): boolean {
-  const { input, hosts, ca } = cluster;
-  const known = ca[anchor];
-  if (!input.allowed.replacesCaFiles || known === undefined) return false;
-  const has = ({ facts, layout }: HostView) =>
-    inspectFile(input, facts.files[layout.trust[anchor]])?.fingerprint === known.fingerprint;
-  const isSigned = Object.values(view.layout.certificates).some(({ cert }) => {
-    const [leaf, ...sent] = inspectChain(input, view.facts.files[cert]?.content ?? '');
-    return leaf !== undefined && chainsTo(leaf, known, sent);
-  });
-  return isSigned && hosts.filter(has).length > input.profile.hosts.length / 2;
-}
-
-/** A host that joins may have been a member before; but another machine may also have made a cluster of the same name there. */
-export const checkJoiningHost: Check = (cluster) => {
-  const { input, anchors, hosts } = cluster;
-  const { allowed, takeOver, profile } = input;
-  const view = hosts.find(({ name }) => name === allowed.joining);
-  if (view === undefined || hasOwnToken(cluster, view) || takeOver.includes(view.name)) return [];
-  if (anchors.every((anchor) => findStrangers(cluster, anchor).every((each) => each.view !== view))) return [];
-  return stop('ca-mismatch', [view], {
-    what: t`${view.name} has files of a cluster named ${profile.name}, with a CA that this machine does not know.`,
-    why: t`Another machine may have made a cluster of the same name there, or changed the CA of this one.`,
-    remedy: [
-      t`If nothing needs them any more, agree to replacing them; everything is kept in a copy or moved aside:`,
-      formatTakeOver(cluster, [view.name]),
-    ],
-  });
-};
 
 /** True if the cluster's CA does not match the profile's source: external, below an existing CA, or self-signed. */
 function hasOtherSource(cluster: ClusterView, anchor: Anchor): boolean {
@@ -101,13 +43,6 @@ function hasOtherSource(cluster: ClusterView, anchor: Anchor): boolean {
   // One that was adopted with its key may be below another.
   return isOwnName(cluster, known.commonName) && known.selfSigned === false;
 }
-
-/**
- * Whether its configuration has this cluster's token, whatever CA it trusts. Another machine may have made a cluster of the same name,
- * or changed the CA since.
- */
-const hasOwnToken = ({ token }: ClusterView, { current }: HostView): boolean =>
-  current?.ETCD_INITIAL_CLUSTER_TOKEN === token;
 
 /** Stops that a new CA removes, and how the old one is lost. Members may still trust what another machine has: only a user can know. */
 const REMOVED_BY_NEW_CA: Readonly<Record<string, { loss?: 'lost'; needsUser?: true }>> = {
@@ -153,21 +88,37 @@ function getRecoverCommands({ input: { profile }, profileArg }: ClusterView, key
   ];
 }
 
-export const checkAuthority: Check = (cluster) => {
+const formatRotation = ({ profileArg }: ClusterView): string => `etcd-wizard certs rotate-ca ${profileArg}`;
+
+const getCaField = ({ ca }: Profile): string => (ca.source === 'vault' ? 'ca.vault.mount' : 'ca.existing.certFile');
+
+/** XDG's default; the user may have changed it. */
+const getStateFolder = ({ name }: Profile): string => `~/.local/state/etcd-wizard/${name}`;
+
+function adviseOnRestore({ input: { profile } }: ClusterView): string[] {
+  if (!hasOwnAuthority(profile)) return [t`Put the CA that the cluster trusts back (${getCaField(profile)}).`];
+  const folder = getStateFolder(profile);
+  return [
+    t`Copy ${folder} from the machine that made the cluster, then run the same command again:`,
+    `mkdir -p ${posix.dirname(folder)} && scp -rp THAT-MACHINE:${folder.slice(2)} ${posix.dirname(folder)}/`,
+  ];
+}
+
+/** Each CA gets one finding at most. A check returns undefined to pass on to the next one. */
+export const checkAuthority: Check = (cluster) =>
+  checkAllCas(cluster) ??
+  cluster.anchors.map((anchor) => {
+    const known = cluster.ca[anchor];
+    if (known === undefined) return checkMissingCa(cluster, anchor);
+    return checkFingerprint(cluster, anchor, known) ?? checkHostCas(cluster, anchor) ?? checkCaKey(cluster, anchor);
+  });
+
+/** Problems that concern the CAs of both ports together. */
+function checkAllCas(cluster: ClusterView): Findings {
   const { input, anchors, ca, profileArg } = cluster;
   const { profile, state } = input;
-  const { source, existing, fingerprint } = profile.ca;
+  const { source, existing } = profile.ca;
   const own = hasOwnAuthority(profile);
-  const rotate = `etcd-wizard certs rotate-ca ${profileArg}`;
-  const field = source === 'vault' ? 'ca.vault.mount' : 'ca.existing.certFile';
-  // XDG's default; the user may have changed it.
-  const folder = `~/.local/state/etcd-wizard/${profile.name}`;
-  const restore = own
-    ? [
-        t`Copy ${folder} from the machine that made the cluster, then run the same command again:`,
-        `mkdir -p ${posix.dirname(folder)} && scp -rp THAT-MACHINE:${folder.slice(2)} ${posix.dirname(folder)}/`,
-      ]
-    : [t`Put the CA that the cluster trusts back (${field}).`];
   if (
     own &&
     state.adopted &&
@@ -183,136 +134,160 @@ export const checkAuthority: Check = (cluster) => {
         `etcd-wizard profile delete ${profileArg}`,
         `etcd-wizard adopt HOST --name ${profile.name} --ca-key FILE`,
         t`If it is lost, change to a new CA:`,
-        rotate,
+        formatRotation(cluster),
       ],
     });
   if (anchors.some((anchor) => hasOtherSource(cluster, anchor)))
     return stop('ca-source-changed', [], {
       what: t`The CA of ${profile.name} did not come from where the profile says (ca.source: ${source}${existing?.intermediate ? ', ca.existing.intermediate: true' : ''}).`,
       why: t`Changing a CA needs a time in which both are trusted; a replay does not do that.`,
-      remedy: [t`Put the old settings below ca back into the profile, or change to the new CA on purpose:`, rotate],
+      remedy: [
+        t`Put the old settings below ca back into the profile, or change to the new CA on purpose:`,
+        formatRotation(cluster),
+      ],
     });
   const expired = anchors.filter((anchor) => ca[anchor] && getValidity(ca[anchor], input.now) === 'expired');
   if (own && !state.rotation && expired.length > 0)
     return stop('ca-expired', [], {
       what: t`The ${formatCas(expired)} of ${profile.name} ${pluralize(expired.length, t`has`, t`have`)} expired.`,
       why: t`Members and clients refuse each other, and would refuse new certificates, too.`,
-      remedy: [t`Make a new CA. The data stays, and every client in other hands needs new files:`, rotate],
+      remedy: [
+        t`Make a new CA. The data stays, and every client in other hands needs new files:`,
+        formatRotation(cluster),
+      ],
     });
-  const elsewhere = anchors.filter((anchor) => !state.ca[anchor] && findHolders(cluster, anchor).length > 0);
-  const keyless = anchors.filter((anchor) => own && ca[anchor] && state.ca[anchor]?.hasKey === false && canSign(state));
-  return anchors.map((anchor) => {
-    const holders = findHolders(cluster, anchor);
-    const known = ca[anchor];
-    const isKnown = (print: string) => cluster.cas[anchor]?.some((each) => each.fingerprint === print) === true;
-    if (state.ca[anchor] && !known)
-      return stop('ca-damaged', [], {
-        what: t`The certificate of ${profile.name}’s ${formatCas([anchor])} on this machine cannot be read.`,
-        why: t`Without it neither members nor certificates can be judged.`,
-        remedy: [t`Put it back into ${folder}. It is no secret and lies on every host, too.`],
-      });
-    if (!known && holders.length > 0)
-      return (
-        own &&
-        anchor === elsewhere[0] &&
-        stop('ca-elsewhere', holders, {
-          what: t`${formatList(holders, t`carries`, t`carry`)} ${profile.name}’s ${formatCas(elsewhere)}, which this machine does not have.`,
-          why: t`The cluster was made from another machine. A second CA would lock the members out from each other.`,
-          remedy: [
-            ...restore,
-            t`Where no machine has it any more, save the data on a host and make a new CA; the cluster pauses meanwhile:`,
-            ...holders.slice(0, 1).flatMap(({ view }) => getSnapshotCommands(view)),
-            `${rotate} --lost`,
-          ],
-        })
-      );
-    if (!known)
-      return (
-        own &&
-        anchor === 'client' &&
-        fingerprint !== undefined &&
-        stop('ca-missing', [], {
-          what: t`The profile names a CA (${fingerprint}) that this machine does not have.`,
-          why: t`It was made when the profile was applied first.`,
-          remedy: [...restore, t`For a new cluster take ca.fingerprint out of the profile.`],
-        })
-      );
-    if (anchor === 'client' && fingerprint !== undefined && !isKnown(fingerprint) && !state.rotation?.atOnce)
-      return stop('ca-fingerprint', [], {
-        what: t`${state.ca[anchor] ? t`The CA on this machine` : (input.authority?.name ?? t`The CA`)} is not the one that the profile names.`,
-        why: t`It is ${known.fingerprint}; the profile says ${fingerprint}.`,
-        remedy: [
-          ...restore,
-          // A profile given by path is never rewritten.
-          ...(state.ca[anchor]
-            ? [
-                t`If certs rotate-ca has made this one, put fingerprint: ${known.fingerprint} below ca into the profile.`,
-              ]
-            : []),
-          t`To change to a new CA on purpose:`,
-          rotate,
-        ],
-      });
-    const offered = own ? undefined : tryInspect(input, input.authority?.anchors[anchor] ?? '');
-    if (offered && offered.fingerprint !== known.fingerprint)
-      return stop('ca-replaced', [], {
-        what: t`${source === 'vault' ? t`${input.authority?.name} now signs with` : t`${field} is now`} another CA than the one that ${profile.name} trusts.`,
-        why: t`Members trust ${known.fingerprint}; there is now ${offered.fingerprint}. What it signs they would refuse.`,
-        remedy: [
-          source === 'vault'
-            ? t`Make the old issuer the mount’s default again, or change to the new CA on purpose:`
-            : t`Put the old CA back, or change to the new one on purpose:`,
-          rotate,
-        ],
-      });
-    // What is on the host that joins says nothing about the cluster's CA.
-    const strangers = findStrangers(cluster, anchor).filter(({ name }) => name !== input.allowed.joining);
-    if (strangers.length > 0 && state.rotation?.atOnce)
-      return (
-        state.beginsPhase &&
-        anchor === 'client' &&
-        state.rotation.cas.client?.from.certificatePem !== '' &&
-        warn('ca-of-other-machine', strangers, {
-          what: t`${formatList(strangers, t`trusts`, t`trust`)} a CA that this machine does not have.`,
-          why: t`If another machine has it, do not make a new one: clients could then keep their certificates.`,
-          remedy: restore,
-        })
-      );
-    if (strangers.length > 0)
-      return stop('ca-mismatch', strangers, {
-        what: t`${formatList(strangers, t`trusts`, t`trust`)} another ${formatCas([anchor])} than ${state.ca[anchor] ? t`the one on this machine` : (input.authority?.name ?? t`the one of the profile`)}.`,
-        why: t`Two machines may each have made one under the same name, or the profile names another one. A replay does not change a CA.`,
-        remedy: [
-          ...restore,
-          ...(strangers.length === profile.hosts.length
-            ? [
-                t`Only where no machine has the members’ CA any more, make a new one. All restart together, and every client needs new files:`,
-                `${rotate} --lost`,
-              ]
-            : [
-                t`If the other hosts are right, replace the ${pluralize(strangers.length, t`member`, t`members one by one`)}; what is there is moved aside:`,
-                ...strangers.map(({ name, view }) =>
-                  formatCommand(
-                    ...['member', 'replace', profileArg, quote(name)],
-                    ...(hasOwnToken(cluster, view) ? [] : ['--take-over', quote(name)]),
-                  ),
-                ),
-              ]),
-        ],
-      });
+  return undefined;
+}
+
+/** This machine has no readable certificate of the CA. */
+function checkMissingCa(cluster: ClusterView, anchor: Anchor): Findings {
+  const { profile, state } = cluster.input;
+  const { fingerprint } = profile.ca;
+  if (state.ca[anchor])
+    return stop('ca-damaged', [], {
+      what: t`The certificate of ${profile.name}’s ${formatCas([anchor])} on this machine cannot be read.`,
+      why: t`Without it neither members nor certificates can be judged.`,
+      remedy: [t`Put it back into ${getStateFolder(profile)}. It is no secret and lies on every host, too.`],
+    });
+  if (!hasOwnAuthority(profile)) return [];
+  const holders = findHolders(cluster, anchor);
+  const elsewhere = cluster.anchors.filter((each) => !state.ca[each] && findHolders(cluster, each).length > 0);
+  if (holders.length > 0)
     return (
-      anchor === keyless[0] &&
-      (needsSignature(cluster) ? stop : warn)('ca-key-missing', [], {
-        what: t`The ${pluralize(keyless.length, t`key`, t`keys`)} of ${profile.name}’s ${formatCas(keyless)} ${pluralize(keyless.length, t`is`, t`are`)} not on this machine.`,
-        why: t`The certificate is here, but nothing can be signed without the key.`,
+      anchor === elsewhere[0] &&
+      stop('ca-elsewhere', holders, {
+        what: t`${formatList(holders, t`carries`, t`carry`)} ${profile.name}’s ${formatCas(elsewhere)}, which this machine does not have.`,
+        why: t`The cluster was made from another machine. A second CA would lock the members out from each other.`,
         remedy: [
-          ...(isRecovered(cluster)
-            ? [t`If you have a copy, read the profile back again with it:`, ...getRecoverCommands(cluster, keyless)]
-            : restore),
-          t`Where no machine has it any more, make a new CA; members and clients keep working:`,
-          rotate,
+          ...adviseOnRestore(cluster),
+          t`Where no machine has it any more, save the data on a host and make a new CA; the cluster pauses meanwhile:`,
+          ...holders.slice(0, 1).flatMap(({ view }) => getSnapshotCommands(view)),
+          `${formatRotation(cluster)} --lost`,
         ],
       })
     );
+  return (
+    anchor === 'client' &&
+    fingerprint !== undefined &&
+    stop('ca-missing', [], {
+      what: t`The profile names a CA (${fingerprint}) that this machine does not have.`,
+      why: t`It was made when the profile was applied first.`,
+      remedy: [...adviseOnRestore(cluster), t`For a new cluster take ca.fingerprint out of the profile.`],
+    })
+  );
+}
+
+/** Compares the CA that members trust with the one that the profile names, and the one that would sign. */
+function checkFingerprint(cluster: ClusterView, anchor: Anchor, known: CertificateInfo): Findings {
+  const { input } = cluster;
+  const { profile, state } = input;
+  const { source, fingerprint } = profile.ca;
+  const isKnown = cluster.cas[anchor]?.some((each) => each.fingerprint === fingerprint);
+  if (anchor === 'client' && fingerprint !== undefined && !isKnown && !state.rotation?.atOnce)
+    return stop('ca-fingerprint', [], {
+      what: t`${state.ca[anchor] ? t`The CA on this machine` : (input.authority?.name ?? t`The CA`)} is not the one that the profile names.`,
+      why: t`It is ${known.fingerprint}; the profile says ${fingerprint}.`,
+      remedy: [
+        ...adviseOnRestore(cluster),
+        // A profile given by path is never rewritten.
+        ...(state.ca[anchor]
+          ? [t`If certs rotate-ca has made this one, put fingerprint: ${known.fingerprint} below ca into the profile.`]
+          : []),
+        t`To change to a new CA on purpose:`,
+        formatRotation(cluster),
+      ],
+    });
+  const offered = hasOwnAuthority(profile) ? undefined : tryInspect(input, input.authority?.anchors[anchor] ?? '');
+  if (offered && offered.fingerprint !== known.fingerprint)
+    return stop('ca-replaced', [], {
+      what: t`${source === 'vault' ? t`${input.authority?.name} now signs with` : t`${getCaField(profile)} is now`} another CA than the one that ${profile.name} trusts.`,
+      why: t`Members trust ${known.fingerprint}; there is now ${offered.fingerprint}. What it signs they would refuse.`,
+      remedy: [
+        source === 'vault'
+          ? t`Make the old issuer the mount’s default again, or change to the new CA on purpose:`
+          : t`Put the old CA back, or change to the new one on purpose:`,
+        formatRotation(cluster),
+      ],
+    });
+  return undefined;
+}
+
+function checkHostCas(cluster: ClusterView, anchor: Anchor): Findings {
+  const { input, profileArg } = cluster;
+  const { profile, state } = input;
+  // What is on the host that joins says nothing about the cluster's CA.
+  const strangers = findStrangers(cluster, anchor).filter(({ name }) => name !== input.allowed.joining);
+  if (strangers.length === 0) return undefined;
+  if (state.rotation?.atOnce)
+    return (
+      state.beginsPhase === true &&
+      anchor === 'client' &&
+      state.rotation.cas.client?.from.certificatePem !== '' &&
+      warn('ca-of-other-machine', strangers, {
+        what: t`${formatList(strangers, t`trusts`, t`trust`)} a CA that this machine does not have.`,
+        why: t`If another machine has it, do not make a new one: clients could then keep their certificates.`,
+        remedy: adviseOnRestore(cluster),
+      })
+    );
+  return stop('ca-mismatch', strangers, {
+    what: t`${formatList(strangers, t`trusts`, t`trust`)} another ${formatCas([anchor])} than ${state.ca[anchor] ? t`the one on this machine` : (input.authority?.name ?? t`the one of the profile`)}.`,
+    why: t`Two machines may each have made one under the same name, or the profile names another one. A replay does not change a CA.`,
+    remedy: [
+      ...adviseOnRestore(cluster),
+      ...(strangers.length === profile.hosts.length
+        ? [
+            t`Only where no machine has the members’ CA any more, make a new one. All restart together, and every client needs new files:`,
+            `${formatRotation(cluster)} --lost`,
+          ]
+        : [
+            t`If the other hosts are right, replace the ${pluralize(strangers.length, t`member`, t`members one by one`)}; what is there is moved aside:`,
+            ...strangers.map(({ name, view }) =>
+              formatCommand(
+                ...['member', 'replace', profileArg, quote(name)],
+                ...(hasOwnToken(cluster, view) ? [] : ['--take-over', quote(name)]),
+              ),
+            ),
+          ]),
+    ],
   });
-};
+}
+
+function checkCaKey(cluster: ClusterView, anchor: Anchor): Findings {
+  const { profile, state } = cluster.input;
+  if (!hasOwnAuthority(profile) || !canSign(state)) return [];
+  const keyless = cluster.anchors.filter((each) => cluster.ca[each] && state.ca[each]?.hasKey === false);
+  return (
+    anchor === keyless[0] &&
+    (needsSignature(cluster) ? stop : warn)('ca-key-missing', [], {
+      what: t`The ${pluralize(keyless.length, t`key`, t`keys`)} of ${profile.name}’s ${formatCas(keyless)} ${pluralize(keyless.length, t`is`, t`are`)} not on this machine.`,
+      why: t`The certificate is here, but nothing can be signed without the key.`,
+      remedy: [
+        ...(isRecovered(cluster)
+          ? [t`If you have a copy, read the profile back again with it:`, ...getRecoverCommands(cluster, keyless)]
+          : adviseOnRestore(cluster)),
+        t`Where no machine has it any more, make a new CA; members and clients keep working:`,
+        formatRotation(cluster),
+      ],
+    })
+  );
+}

@@ -20,8 +20,9 @@ import {
 import { checkClientAccess } from '../users.ts';
 import type { ClusterView } from '../view.ts';
 import { checkAdopted, checkLearnerTls, checkPlainClients } from './adopted.ts';
-import { checkArchives, checkUpgrades } from './archive.ts';
-import { checkAuthority, checkJoiningHost } from './authority.ts';
+import { checkArchives } from './archive.ts';
+import { checkAuthority } from './authority.ts';
+import { checkJoiningHost } from './ca-holders.ts';
 import type { Check } from './check.ts';
 import { checkDataDirs, checkDataDisks, checkLogs, withoutHiddenData } from './data.ts';
 import { checkAllowedNames, checkSharedAuthority, checkSigning } from './foreign-ca.ts';
@@ -63,6 +64,7 @@ import { checkPackageRelease } from './package-release.ts';
 import { checkPeerSources } from './peer-source.ts';
 import { checkRelease, checkReleaseTable } from './release.ts';
 import { checkFlags, checkInstallation, checkVersions } from './software.ts';
+import { checkUpgrades } from './upgrades.ts';
 
 /** Embedded members are processes of the current user: they change nothing of this machine, and may run beside any other etcd. */
 const onHosts =
