@@ -6,8 +6,9 @@ import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import type { CaSource } from '../ca/types.ts';
 import { listMembers } from '../etcd/members.ts';
+import type { HeldLock } from '../hosts/lock.ts';
 import type { Transport } from '../hosts/transport.ts';
-import type { CertificateAuthority, TlsCredentials } from '../pki/types.ts';
+import type { CertificateAuthority } from '../pki/types.ts';
 import { listAdoptedUrls, mayServePlain } from '../plan/adopted.ts';
 import { isSamePlan } from '../plan/compare-plans.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
@@ -20,7 +21,7 @@ import { pickMembers } from './gather.ts';
 import { toUnreachableHosts } from './host-errors.ts';
 import { beginOperation, endOperations, listOwnRequests } from './journal.ts';
 import { withLocks } from './locks.ts';
-import type { ConvergeOptions } from './options.ts';
+import type { ApplyContext, ConvergeOptions } from './options.ts';
 import { createPlanner, type PlanNow } from './planner.ts';
 import { requireMemberAccess, verifyRun } from './prove.ts';
 import { readChangedHosts, recordHealthy } from './record-healthy.ts';
@@ -42,14 +43,14 @@ type RoundResult = ConvergeResult | { outcome: 'waiting'; waiting: Waiting };
  */
 export async function converge(options: ConvergeOptions): Promise<ConvergeResult> {
   for (;;) {
-    const result = await convergeOnce(options);
+    const result = await connectAndRun(options);
     if (result.outcome !== 'waiting') return result;
     const { waitForCertificates } = await import('./await-certificates.ts');
     await waitForCertificates(options, result.waiting);
   }
 }
 
-async function convergeOnce(given: ConvergeOptions): Promise<RoundResult> {
+async function connectAndRun(given: ConvergeOptions): Promise<RoundResult> {
   let options = given;
   const transports = new Map<string, Transport>();
   try {
@@ -69,7 +70,8 @@ async function convergeOnce(given: ConvergeOptions): Promise<RoundResult> {
         options.onPlanned?.(input);
       };
       const planNow = await createPlanner({ ...options, onPlanned }, transports, refused, source, stamp);
-      const result = await convergeWith(options, transports, source, planNow, stamp);
+      const members = pickMembers(options.profile, transports);
+      const result = await runPhases({ options, transports, members, source, planNow, stamp });
       if (result.outcome === 'nothing-to-do' && !result.plan.removal) await recordHealthy(options, facts);
       return result;
     } finally {
@@ -84,119 +86,156 @@ async function convergeOnce(given: ConvergeOptions): Promise<RoundResult> {
   }
 }
 
-async function convergeWith(
-  options: ConvergeOptions,
-  transports: Map<string, Transport>,
-  source: CaSource,
-  planNow: PlanNow,
-  stamp: string,
-): Promise<RoundResult> {
-  const { profile, emit, interaction, operation } = options;
-  const members = pickMembers(profile, transports);
-  const { acceptedWarnings } = options.state;
-  const plan = await acceptedWarnings.mark(await planNow());
-  emit({ type: 'plan', plan });
-  assertNoStop(plan, options);
-  if (options.newCaPassphrase !== undefined && !plan.unfinished && !plan.actions.some(({ kind }) => kind === 'mint-ca'))
-    emit({ type: 'note', text: t`${profile.name} has its CA already: --encrypt-ca changes nothing about its key.` });
-  if (options.dryRun) return { outcome: 'declined', plan, summary: [] };
-  if (plan.actions.length === 0 && plan.waiting) return { outcome: 'waiting', waiting: plan.waiting };
-  if (plan.actions.length === 0) {
-    await operation.beforeVerification?.(options, plan);
-    const summary = plan.removal ? [] : await verifyRun(options, members, true);
-    // The run that applied the plan may have been killed before it recorded the result.
-    await recordDecisions(options, plan);
-    return { outcome: 'nothing-to-do', plan, summary: [...summary, ...(await conclude(options, plan, stamp))] };
-  }
-  if (!(await interaction.acceptPlan(plan, false)))
-    return { outcome: 'declined', plan, summary: [t`Nothing was changed.`] };
-  if (interaction.readsPlans) await acceptedWarnings.add(plan.findings);
+/** A run with open connections. */
+interface Run {
+  options: ConvergeOptions;
+  /** Of the members, and of a host that leaves. */
+  transports: ReadonlyMap<string, Transport>;
+  members: ReadonlyMap<string, Transport>;
+  source: CaSource;
+  planNow: PlanNow;
+  stamp: string;
+}
 
+/** Plan, confirm, lock, replan, apply, verify. */
+async function runPhases(run: Run): Promise<RoundResult> {
+  const { options, transports } = run;
+  const plan = await makePlan(run);
+  showPlan(options, plan);
+  noteUnusedPassphrase(options, plan);
+  if (options.dryRun) return { outcome: 'declined', plan, summary: [] };
+  if (plan.actions.length === 0)
+    return plan.waiting ? { outcome: 'waiting', waiting: plan.waiting } : verifyUnchanged(run, plan);
+  if (!(await confirm(options, plan))) return { outcome: 'declined', plan, summary: [t`Nothing was changed.`] };
   const touched = new Set<string>();
   try {
-    return await withLocks({ ...options, transports }, async (held, guarded, locks) => {
-      const locked = { ...options, signal: held };
+    return await withLocks({ ...options, transports }, async (signal, guarded, locks) => {
       // Another run may have changed the hosts before the lock was taken.
-      let again = await acceptedWarnings.mark(await planNow(locks));
-      const confirmAgain = async (changed: PlanChange = true) => {
-        emit({ type: 'plan', plan: again });
-        assertNoStop(again, options);
-        return await interaction.acceptPlan(again, changed);
-      };
-      if (!isSamePlan(plan, again) && !(await confirmAgain()))
-        return { outcome: 'declined' as const, plan: again, summary: [t`Nothing was changed.`] };
-      // Under the lock: of two runs that begin at once only one may decide the cluster's token.
-      const begin = async () => {
-        await operation.begin?.(locked, members);
-        await recordDecisions(options, again);
-        await options.state.forgetProof();
-      };
-      await begin();
-      const { applyPlan } = await import('./apply/run.ts');
-      const peerCredentials = new Map<string, TlsCredentials>();
-      let authority: Promise<CertificateAuthority> | undefined;
-      const known = await options.state.read();
-      const plain = mayServePlain(known);
-      const formerUrls = operation.formerUrls ?? listAdoptedUrls(known);
-      const apply = () =>
-        applyPlan({
-          ...locked,
-          profileArg: quote(options.profileName),
-          plan: again,
-          transports: guarded,
-          source,
-          authority: () => {
-            authority ??= source.open();
-            return authority;
-          },
-          credentials: async () => (await requireMemberAccess(profile, options.state)).credentials,
-          stamp,
-          peerCredentials,
-          plain,
-          touched,
-        });
-      if (again.unfinished) {
-        await apply();
-        again = await acceptedWarnings.mark(await planNow());
-        if (again.unfinished) throw createUnfinishedError(again);
-        // Setting a clock may have been the only action. A plan that a finding stops has none either.
-        const isStopped = again.findings.some(({ severity }) => severity === 'stop');
-        if ((isStopped || again.actions.length > 0) && !(await confirmAgain('continued')))
-          return {
-            outcome: 'declined' as const,
-            plan: again,
-            summary: [t`The first plan was applied; nothing else was changed.`],
-          };
-        await begin();
-      }
-      await apply();
-      if (again.removal)
-        return { outcome: 'removed' as const, plan: again, summary: await conclude(options, again, stamp) };
-      const { waiting } = again;
-      // Requests alone change nothing that could be verified.
-      if (waiting && again.actions.every(({ kind }) => ['request', 'adopt-ca', 'rotate-ca'].includes(kind)))
-        return { outcome: 'waiting' as const, waiting };
-      if (!waiting) await operation.beforeVerification?.(locked, again);
-      const [summary, changed] = await Promise.all([
-        verifyRun(locked, members, false, peerCredentials),
-        readChangedHosts(locked, members),
-      ]);
-      await recordHealthy(options, changed);
-      if (waiting) {
-        emit({ type: 'note', text: summary.join('\n') });
-        return { outcome: 'waiting' as const, waiting };
-      }
-      const concluded = await conclude(options, again, stamp);
-      await options.state.journal({ at: new Date(options.now()).toISOString(), action: 'proof', state: 'done' });
-      return {
-        outcome: 'healthy' as const,
-        plan: again,
-        summary: [...summary, ...(await adviseClients(options, members, formerUrls)), ...concluded],
-      };
+      const current = await makePlan(run, locks);
+      if (!isSamePlan(plan, current) && !(await confirmAgain(options, current, true)))
+        return { outcome: 'declined', plan: current, summary: [t`Nothing was changed.`] };
+      const locked = { ...run, options: { ...options, signal } };
+      const applied = await apply(locked, current, guarded, touched);
+      return 'outcome' in applied ? applied : verify(locked, applied);
     });
   } catch (thrown) {
     throw addProgress(asWizardError(thrown), touched, options);
   }
+}
+
+const makePlan = async ({ options, planNow }: Run, locks?: readonly HeldLock[]): Promise<Plan> =>
+  options.state.acceptedWarnings.mark(await planNow(locks));
+
+/** @throws WizardError `preflight` if a finding stops the plan */
+function showPlan(options: ConvergeOptions, plan: Plan): void {
+  options.emit({ type: 'plan', plan });
+  assertNoStop(plan, options);
+}
+
+function noteUnusedPassphrase({ newCaPassphrase, profile, emit }: ConvergeOptions, plan: Plan): void {
+  if (newCaPassphrase !== undefined && !plan.unfinished && !plan.actions.some(({ kind }) => kind === 'mint-ca'))
+    emit({ type: 'note', text: t`${profile.name} has its CA already: --encrypt-ca changes nothing about its key.` });
+}
+
+async function confirm({ interaction, state }: ConvergeOptions, plan: Plan): Promise<boolean> {
+  if (!(await interaction.acceptPlan(plan, false))) return false;
+  if (interaction.readsPlans) await state.acceptedWarnings.add(plan.findings);
+  return true;
+}
+
+function confirmAgain(options: ConvergeOptions, plan: Plan, change: PlanChange): Promise<boolean> {
+  showPlan(options, plan);
+  return options.interaction.acceptPlan(plan, change);
+}
+
+/** What the verification needs of the actions. */
+interface Applied extends Pick<ApplyContext, 'plan' | 'peerCredentials'> {
+  formerUrls: readonly string[];
+}
+
+/**
+ * Applies the plan. An unfinished one is followed by its rest, which the user confirms, too.
+ * @param transports connections that refuse commands once the lock is lost
+ */
+async function apply(
+  run: Run,
+  first: Plan,
+  transports: ReadonlyMap<string, Transport>,
+  touched: Set<string>,
+): Promise<Applied | ConvergeResult> {
+  const { options, source, stamp } = run;
+  await begin(run, first);
+  const { applyPlan } = await import('./apply/run.ts');
+  const known = await options.state.read();
+  let authority: Promise<CertificateAuthority> | undefined;
+  const context: Omit<ApplyContext, 'plan'> = {
+    ...options,
+    profileArg: quote(options.profileName),
+    transports,
+    source,
+    authority: () => {
+      authority ??= source.open();
+      return authority;
+    },
+    credentials: async () => (await requireMemberAccess(options.profile, options.state)).credentials,
+    stamp,
+    peerCredentials: new Map(),
+    plain: mayServePlain(known),
+    touched,
+  };
+  let plan = first;
+  if (plan.unfinished) {
+    await applyPlan({ ...context, plan });
+    plan = await makePlan(run);
+    if (plan.unfinished) throw createUnfinishedError(plan);
+    // Setting a clock may have been the only action. A plan that a finding stops has none either.
+    const isStopped = plan.findings.some(({ severity }) => severity === 'stop');
+    if ((isStopped || plan.actions.length > 0) && !(await confirmAgain(options, plan, 'continued')))
+      return { outcome: 'declined', plan, summary: [t`The first plan was applied; nothing else was changed.`] };
+    await begin(run, plan);
+  }
+  await applyPlan({ ...context, plan });
+  const formerUrls = options.operation.formerUrls ?? listAdoptedUrls(known);
+  return { plan, peerCredentials: context.peerCredentials, formerUrls };
+}
+
+/** Runs under the lock: of two runs that begin at once only one may decide the cluster's token. */
+async function begin({ options, members }: Run, plan: Plan): Promise<void> {
+  await options.operation.begin?.(options, members);
+  await recordDecisions(options, plan);
+  await options.state.forgetProof();
+}
+
+async function verify({ options, members, stamp }: Run, applied: Applied): Promise<RoundResult> {
+  const { plan, peerCredentials, formerUrls } = applied;
+  if (plan.removal) return { outcome: 'removed', plan, summary: await conclude(options, plan, stamp) };
+  const { waiting } = plan;
+  // Requests alone change nothing that could be verified.
+  if (waiting && plan.actions.every(({ kind }) => ['request', 'adopt-ca', 'rotate-ca'].includes(kind)))
+    return { outcome: 'waiting', waiting };
+  if (!waiting) await options.operation.beforeVerification?.(options, plan);
+  const [summary, changed] = await Promise.all([
+    verifyRun(options, members, false, peerCredentials),
+    readChangedHosts(options, members),
+  ]);
+  await recordHealthy(options, changed);
+  if (waiting) {
+    options.emit({ type: 'note', text: summary.join('\n') });
+    return { outcome: 'waiting', waiting };
+  }
+  const concluded = await conclude(options, plan, stamp);
+  await options.state.journal({ at: new Date(options.now()).toISOString(), action: 'proof', state: 'done' });
+  const advice = await adviseClients(options, members, formerUrls);
+  return { outcome: 'healthy', plan, summary: [...summary, ...advice, ...concluded] };
+}
+
+/** A plan without actions needs neither a confirmation nor a lock. */
+async function verifyUnchanged({ options, members, stamp }: Run, plan: Plan): Promise<ConvergeResult> {
+  await options.operation.beforeVerification?.(options, plan);
+  const summary = plan.removal ? [] : await verifyRun(options, members, true);
+  // The run that applied the plan may have been killed before it recorded the result.
+  await recordDecisions(options, plan);
+  return { outcome: 'nothing-to-do', plan, summary: [...summary, ...(await conclude(options, plan, stamp))] };
 }
 
 /** After a change of members, or from http to https, their clients may have old endpoints. */
