@@ -1,8 +1,9 @@
 /** What the summary of a change of members says to the administrator of etcd's clients. */
+
 import { expect, it } from 'vitest';
 import { listClientAdvice } from '../../src/engine/client-settings.ts';
 import type { Member } from '../../src/etcd/members.ts';
-import type { Transport } from '../../src/hosts/transport.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 const [FIRST, SECOND, THIRD] = [1, 2, 3].map((host) => `https://10.0.11.${host}:2379`) as [string, string, string];
 /** @param found files by host, each with the endpoints in it */
@@ -16,9 +17,7 @@ const advise = (
     new Map(
       Object.entries(found).map(([host, lines]) => [
         host,
-        {
-          exec: async () => (lines ? { stdout: Buffer.from(lines.join('\n')) } : Promise.reject(new Error('gone'))),
-        } as unknown as Transport,
+        fakeTransport(host, async () => (lines ? { stdout: lines.join('\n') } : Promise.reject(new Error('gone')))),
       ]),
     ),
     before,

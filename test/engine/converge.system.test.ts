@@ -1,10 +1,11 @@
 /** Runs whose plans are computed from facts in memory, and whose host accepts every script. */
+
 import { expect, it, vi } from 'vitest';
 import type { CaSource } from '../../src/ca/types.ts';
-import type { Transport } from '../../src/hosts/transport.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 // Loaded here, so that no test's time limit covers it.
 import '../../src/engine/apply/run.ts';
 import { converge } from '../../src/engine/converge.ts';
@@ -29,12 +30,6 @@ async function runWithoutLists(): Promise<{ events: RunEvent[]; error: unknown }
     facts: [{ ...facts, etcd: { path: '/usr/bin/etcd', version: '3.3.25' } }],
   });
   plans.splice(0, plans.length, unlisted, unlisted, installed);
-  const exec: Transport['exec'] = async () => ({
-    code: 0,
-    stdout: Buffer.alloc(0),
-    stderr: Buffer.alloc(0),
-    elapsedMs: 1,
-  });
   const events: RunEvent[] = [];
   const options = {
     profile: input.profile,
@@ -51,7 +46,7 @@ async function runWithoutLists(): Promise<{ events: RunEvent[]; error: unknown }
     interaction: { acceptPlan: async () => true },
     emit: (event: RunEvent) => void events.push(event),
     signal: new AbortController().signal,
-    connect: async () => new Map([['pi1', { host: 'pi1', exec, close: async () => {} } as unknown as Transport]]),
+    connect: async () => new Map([['pi1', fakeTransport('pi1')]]),
     // Without locks.
     embedded: { root: '/nowhere' },
     takeOver: [],

@@ -10,7 +10,7 @@ import type { Plan } from '../../src/plan/types.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { RequestHome } from '../features/request-home.ts';
 import { serveChanging } from '../health/changing-members.ts';
-import { answeringHost } from '../hosts/answering-host.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 import { formatEmptyReport } from './empty-report.ts';
 import { settle } from './outcome.ts';
 
@@ -151,7 +151,7 @@ describe('the records of a run', () => {
     ['a cluster that is taken down', plan([], { removal: true }), []],
   ])('have the hosts as healthy only if they are: %s', async (_, planned, expected) => {
     const host = Object.assign(
-      answeringHost('m1', () => ({ stdout: formatEmptyReport() })),
+      fakeTransport('m1', () => ({ stdout: formatEmptyReport() })),
       { close: async () => undefined, dial: () => Promise.reject(new DialError('prohibited', 'No forwarding.')) },
     );
     await run([planned], { connect: async () => new Map([['m1', host]]) });
@@ -195,7 +195,7 @@ describe('whatever comes of it, a run', () => {
       return [
         name,
         Object.assign(
-          answeringHost(name, () => ({})),
+          fakeTransport(name, () => ({})),
           { close },
         ),
       ] as const;
@@ -280,7 +280,7 @@ describe('a run that changes the cluster', () => {
 
   it('has its hosts recorded as healthy, and fails if it cannot', async () => {
     const host = Object.assign(
-      answeringHost('m1', () => ({ stdout: formatEmptyReport() })),
+      fakeTransport('m1', () => ({ stdout: formatEmptyReport() })),
       { close: async () => undefined, dial: () => Promise.reject(new DialError('prohibited', 'No forwarding.')) },
     );
     const given = { connect: async () => new Map([['m1', host]]), lockOwner: 'me' };

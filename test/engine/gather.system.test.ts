@@ -1,4 +1,5 @@
 /** Hosts whose facts script is replaced: each inspection gives new facts, as a real one does. */
+
 import { beforeEach, expect, it, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import type { HostFacts } from '../../src/base/facts.ts';
@@ -6,6 +7,7 @@ import { gather } from '../../src/engine/gather.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { newWorld, packageDefault, readyFacts, stopsOf } from '../plan/fixtures.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 const inspect = vi.fn<(host: string, questions: object) => HostFacts>();
 vi.mock('../../src/hosts/facts.ts', () => ({
@@ -28,7 +30,7 @@ const look = (host: string): HostFacts => ({
 const run = (more: Partial<Parameters<typeof gather>[0]> = {}) =>
   gather({
     profile,
-    transports: new Map(profile.hosts.map(({ name }) => [name, { host: name } as Transport])),
+    transports: new Map(profile.hosts.map(({ name }) => [name, fakeTransport(name)])),
     emit: () => {},
     signal: new AbortController().signal,
     ...more,

@@ -6,10 +6,10 @@ import type { ConvergeOptions } from '../../src/engine/options.ts';
 import { readChangedHosts } from '../../src/engine/record-healthy.ts';
 import { Link } from '../../src/health/link.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
-import { DialError, type Transport } from '../../src/hosts/transport.ts';
+import type { Transport } from '../../src/hosts/transport.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { type ChangingMember, serveChanging } from '../health/changing-members.ts';
-import { answeringHost } from '../hosts/answering-host.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 import { formatEmptyReport } from './empty-report.ts';
 
 const { signal } = new AbortController();
@@ -27,14 +27,13 @@ async function prepare(fakes: ChangingMember[] = [{}, {}], fails: string[] = [])
   const [asked, questions]: [string[], string[]] = [[], []];
   const connect = (name: string): Transport => {
     let count = 0;
-    const host = answeringHost(name, async (_, { input }) => {
+    return fakeTransport(name, async (_, { input }) => {
       await new Promise(setImmediate);
       asked.push(`${name} ${++count}`);
       questions.push(String(input));
       if (fails.includes(`${name} ${count}`)) throw new WizardError('remote', 'It broke.');
       return { stdout: formatEmptyReport() };
     });
-    return Object.assign(host, { dial: () => Promise.reject(new DialError('refused', 'refused')) });
   };
   const transports = new Map(hosts.map(({ name }) => [name, connect(name)]));
   return { profile: profileOf({ hosts }), transports, asked, questions };

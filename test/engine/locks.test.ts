@@ -1,9 +1,11 @@
 /** Locks of several hosts at once, against hosts that keep theirs in memory and answer at their own pace. */
+
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { withLocks } from '../../src/engine/locks.ts';
-import type { ExecOptions, ExecResult, Transport } from '../../src/hosts/transport.ts';
+import type { Transport } from '../../src/hosts/transport.ts';
 import { readProfile } from '../../src/profile/read.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 const NAMES = ['pi1', 'pi2', 'pi3'];
 const { profile } = readProfile(
@@ -20,17 +22,12 @@ type Held = Map<string, { run: string; lockOwner: string }>;
 
 /** A host as the lock's script would answer; `delayMs` is how far away it is for this controller. */
 function host(name: string, held: Held, delayMs: number): Transport {
-  const exec = async (_script: string, { args = [], input }: ExecOptions = {}): Promise<ExecResult> => {
+  return fakeTransport(name, async (_, { args = [], input }) => {
     await new Promise((resolve) => setTimeout(resolve, delayMs));
     const [lockOwner = '', run = ''] = (input ?? Buffer.alloc(0)).toString().trimEnd().split('\n').slice(-3);
     const [what, , ended] = args;
     const before = held.get(name);
-    const answer = (code: number, text = ''): ExecResult => ({
-      code,
-      stdout: Buffer.from(text),
-      stderr: Buffer.alloc(0),
-      elapsedMs: 0,
-    });
+    const answer = (code: number, stdout = '') => ({ code, stdout });
     if (what === 'release') {
       if (before?.run === run) held.delete(name);
       return answer(0);
@@ -41,16 +38,7 @@ function host(name: string, held: Held, delayMs: number): Transport {
       return answer(2, `held\t1\thomelab\t${before.lockOwner}\t${before.run}\n`);
     held.set(name, { run, lockOwner });
     return answer(0, before === undefined ? '' : `stale\t1\thomelab\t${before.lockOwner}\t${before.run}\n`);
-  };
-  return {
-    host: name,
-    kind: 'ssh',
-    label: name,
-    privilege: 'root',
-    exec,
-    dial: () => Promise.reject(new Error('not here')),
-    close: () => Promise.resolve(),
-  };
+  });
 }
 
 const controller = (held: Held, lockOwner: string, delays: number[]) => ({

@@ -14,8 +14,8 @@ import { profileOf } from '../etcd/fixtures.ts';
 import { RequestHome } from '../features/request-home.ts';
 import { serveChanging } from '../health/changing-members.ts';
 import { makeAuthority } from '../health/cluster.ts';
-import { answeringHost } from '../hosts/answering-host.ts';
 import { ca } from '../plan/external-ca.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 import { formatEmptyReport } from './empty-report.ts';
 
 const { state } = new RequestHome();
@@ -94,7 +94,7 @@ describe('the input of a plan', () => {
 
 it('a host that fails is not inspected again for the same plan, and stays unreachable', async () => {
   let inspections = 0;
-  const host = answeringHost('pi1', () => Promise.reject(new WizardError('remote', `Failure ${++inspections}.`)));
+  const host = fakeTransport('pi1', () => Promise.reject(new WizardError('remote', `Failure ${++inspections}.`)));
   const inputs: PlanInput[] = [];
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
@@ -120,7 +120,7 @@ it.each([
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
   onTestFinished(() => clock.mockRestore());
   let inspections = 0;
-  const host = answeringHost('pi1', () => {
+  const host = fakeTransport('pi1', () => {
     inspections += 1;
     return { stdout: formatEmptyReport('released\tone\n') };
   });
@@ -136,7 +136,7 @@ it.each([
 
 describe('a host whose inspection', () => {
   const profile = profileOf();
-  const fail = (error: WizardError) => new Map([['pi1', answeringHost('pi1', () => Promise.reject(error))]]);
+  const fail = (error: WizardError) => new Map([['pi1', fakeTransport('pi1', () => Promise.reject(error))]]);
   const former = { profile, signal, operation: { formerHost: profile.hosts[0] } } as ConvergeOptions;
 
   it('fails is unreachable, or left out if it has left', async () => {
@@ -169,7 +169,7 @@ it.each([true, false])('hosts that renew from Vault get its CA if the profile na
   } as const;
   const profile = profileOf({ ca: { source: 'vault', vault } });
   const connect = (name: string, records: string) =>
-    [name, answeringHost(name, () => ({ stdout: formatEmptyReport(records) }))] as const;
+    [name, fakeTransport(name, () => ({ stdout: formatEmptyReport(records) }))] as const;
   const inputs: PlanInput[] = [];
   const options = {
     // No ports are dialled for an embedded cluster.

@@ -7,7 +7,7 @@ import { verifyBoot } from '../../src/engine/prove-boot.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { profileOf } from '../etcd/fixtures.ts';
-import { answeringHost } from '../hosts/answering-host.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 interface Host {
   init?: 'systemd' | 'openrc';
@@ -25,7 +25,7 @@ async function verify({ init, privilege = 'sudo', prints = '', former }: Host, p
   const state = new ClusterState(folder, 'homelab');
   if (former) await state.saveAdopted({ pi2: { service: former, settings: {} } }, 0);
   const asked: string[] = [];
-  const host = answeringHost('pi2', (_, { args = [] }) => {
+  const host = fakeTransport('pi2', (_, { args = [] }) => {
     asked.push(...args);
     return { stdout: prints };
   });

@@ -11,8 +11,8 @@ import { DialError, type Transport } from '../../src/hosts/transport.ts';
 import type { IssuedLeaf } from '../../src/pki/types.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import { type EtcdVersion, findEtcd } from '../setup/etcd.ts';
+import { loopback } from '../support/fake-transport.ts';
 import { credentialsOf, makeAuthority, TestCluster } from './cluster.ts';
-import { loopback } from './transports.ts';
 
 const signal = new AbortController().signal;
 const versions: EtcdVersion[] = ['3.4', '3.5'];

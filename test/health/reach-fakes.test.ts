@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { dialMatrix } from '../../src/health/reach.ts';
 import { DialError, type ExecOptions, type Transport } from '../../src/hosts/transport.ts';
-import { loopback } from './transports.ts';
+import { loopback } from '../support/fake-transport.ts';
 
 const MEMBERS = [1, 2].map((number) => ({
   name: `pi${number}`,

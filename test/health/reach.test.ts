@@ -7,8 +7,8 @@ import { dialMatrix } from '../../src/health/reach.ts';
 import { DialError, type Transport } from '../../src/hosts/transport.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { must, run } from '../setup/process.ts';
+import { loopback } from '../support/fake-transport.ts';
 import { plainServer, type Running } from './servers.ts';
-import { loopback } from './transports.ts';
 
 describe('dialMatrix', () => {
   let open: Running;

@@ -3,8 +3,8 @@ import type { EtcdProcess } from '../../src/base/facts.ts';
 import { countStoredKeys } from '../../src/health/stored-keys.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { DialError } from '../../src/hosts/transport.ts';
+import { loopback } from '../support/fake-transport.ts';
 import { type Reply, startFakeEtcd } from './fake-etcd.ts';
-import { loopback } from './transports.ts';
 
 /** @param reply absent: the host forbids forwarding */
 async function count(urls: string | undefined, reply?: Reply) {

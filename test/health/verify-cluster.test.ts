@@ -1,4 +1,5 @@
 /** What a verification says about a cluster in memory that is not as it should be. */
+
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { Message } from '../../src/etcd-client/protobuf.ts';
 import type { VerificationOptions } from '../../src/health/verification-run.ts';
@@ -6,11 +7,11 @@ import { verifyCluster } from '../../src/health/verify-cluster.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { DialError, type Transport } from '../../src/hosts/transport.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';
+import { fakeTransport, loopback } from '../support/fake-transport.ts';
 import { MemoryEtcd } from '../support/memory-etcd.ts';
 import { makeAuthority } from './cluster.ts';
 import { startFakeEtcd } from './fake-etcd.ts';
 import { type EtcdTls, plainServer } from './servers.ts';
-import { loopback } from './transports.ts';
 
 let server: EtcdTls;
 let credentials: TlsCredentials;
@@ -121,7 +122,7 @@ it.each<[string, () => unknown, Partial<VerificationOptions>, string[]]>([
 
 it('dials the other members from each host, and learns nothing where that is forbidden', async () => {
   const host = (name: string, dial = dialDirectly) =>
-    [name, { host: name, label: `pi@${name}`, dial } as Partial<Transport> as Transport] as const;
+    [name, fakeTransport(name, undefined, { label: `pi@${name}`, dial })] as const;
   const forbid = async () => {
     throw new DialError('prohibited', 'administratively prohibited');
   };

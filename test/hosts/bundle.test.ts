@@ -1,18 +1,12 @@
 /** What is made of a failed installation's last words. */
+
 import { describe, expect, it } from 'vitest';
 import type { WizardError } from '../../src/base/errors.ts';
 import { putBundle } from '../../src/hosts/bundle.ts';
-import type { Transport } from '../../src/hosts/transport.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 async function fail(stderr: string, { stdout = '', code = 1 }: { stdout?: string; code?: number | null } = {}) {
-  const exec: Transport['exec'] = async () => ({
-    code,
-    ...(code === null && { signal: 'SIGKILL' as const }),
-    stdout: Buffer.from(stdout),
-    stderr: Buffer.from(stderr),
-    elapsedMs: 1,
-  });
-  const transport = { host: 'pi1', exec } as Partial<Transport> as Transport;
+  const transport = fakeTransport('pi1', () => ({ code, stdout, stderr, ...(code === null && { signal: 'SIGKILL' }) }));
   return putBundle(transport, { folders: [], files: [], versioned: [] }, { privileged: true }).then(
     () => {
       throw new Error('did not fail');

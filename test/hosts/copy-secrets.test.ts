@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { hideSecrets } from '../../src/base/secrets/hide.ts';
 import { COPIES } from '../../src/etcd/host-timers.ts';
 import { readCopySecrets } from '../../src/hosts/copy-secrets.ts';
-import { answeringHost } from './answering-host.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 function read(files: Record<string, string>) {
-  const host = answeringHost('pi1', (_script, { args = [], privileged }) => {
+  const host = fakeTransport('pi1', (_script, { args = [], privileged }) => {
     const stdout = files[args.join().replace(`${COPIES.folder}/`, '')];
     return privileged && stdout !== undefined ? { stdout } : { code: 1 };
   });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { measureFsync } from '../../src/hosts/disk.ts';
 import type { ExecOptions } from '../../src/hosts/transport.ts';
-import { answeringHost } from './answering-host.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 const copied = (...seconds: (number | string)[]) =>
   seconds.map((each) => `2300 bytes (2.3 kB) copied, ${each} s, 1.0 MB/s\n`).join('');
@@ -10,7 +10,7 @@ const copied = (...seconds: (number | string)[]) =>
 describe('measureFsync', () => {
   const measure = (answer: { code?: number; stdout?: string; stderr?: string }) =>
     measureFsync(
-      answeringHost('pi1', () => answer),
+      fakeTransport('pi1', () => answer),
       '/var/lib/etcd',
     );
 
@@ -56,7 +56,7 @@ describe('measureFsync', () => {
 
   it('measures as root unless the folder needs none', async () => {
     const asked: (boolean | undefined)[] = [];
-    const host = answeringHost('pi1', (_, { privileged }: ExecOptions) => {
+    const host = fakeTransport('pi1', (_, { privileged }: ExecOptions) => {
       asked.push(privileged);
       return { stderr: copied(0.001) };
     });

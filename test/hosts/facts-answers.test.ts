@@ -4,7 +4,7 @@ import type { FactQuestions } from '../../src/base/facts.ts';
 import { inspectHost } from '../../src/hosts/facts.ts';
 import { parseFactReport } from '../../src/hosts/facts-lines.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
-import { answeringHost } from './answering-host.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 const clock = (aheadMs: number) => `@etcd-wizard-clock ${Date.now() + aheadMs}000000`;
 const look = (privilege: string, id: string) => `@etcd-wizard-look ${privilege} ${id}`;
@@ -44,7 +44,7 @@ it('each answer is taken as in the file', async () => {
   const texts: string[] = [];
   for (const { title, answers, privilege = 'sudo', kind = 'ssh', code = 42 } of CASES) {
     const asked: string[] = [];
-    const host = answeringHost('pi1', (_script, { args, input, privileged, onLine }) => {
+    const host = fakeTransport('pi1', (_script, { args, input, privileged, onLine }) => {
       const text = String(input);
       asked.push(
         `  asked${privileged ? ' as root' : ''}: ${args?.[0] ?? ''} ${JSON.stringify(text.slice(text.lastIndexOf('files')))}`,
@@ -76,7 +76,7 @@ it.each<[Partial<FactQuestions>, string]>([
   [{ names: ['-x'] }, '"-x" cannot be asked about (names)'],
   [{ services: ['etcd', 'a b'] }, '"a b" cannot be asked about (services)'],
 ])('refuses the question %j', async (questions, message) => {
-  const host = answeringHost('pi1', () => expect.unreachable());
+  const host = fakeTransport('pi1', () => expect.unreachable());
   await expect(inspectHost(host, questions)).rejects.toMatchObject({ code: 'bad-input', message });
 });
 
@@ -98,7 +98,7 @@ it.each([
   'a host with the privilege %s is asked in the mode %s, and its last five lines are quoted',
   async (privilege, mode) => {
     const asked: unknown[] = [];
-    const host = answeringHost('pi1', (_script, { args, input, label, timeoutMs }) => {
+    const host = fakeTransport('pi1', (_script, { args, input, label, timeoutMs }) => {
       asked.push(args?.[0], String(input).split('\n#end\n').at(-1), label, timeoutMs);
       return { stderr: '1\n2\n3\n \n4\n5\n6\n' };
     });
@@ -111,7 +111,7 @@ it.each([
 it('the clock of a slow host is compared with the middle of the wait, and is as uncertain as half of it', async () => {
   vi.useFakeTimers({ toFake: ['Date'], now: 1_700_000_000_000 });
   onTestFinished(() => void vi.useRealTimers());
-  const host = answeringHost('pi1', (_script, { onLine }) => {
+  const host = fakeTransport('pi1', (_script, { onLine }) => {
     vi.advanceTimersByTime(600);
     onLine?.(clock(0), 'stdout');
     return { stdout: `\n${clock(0)}\n${look('root', 'uid=0(root)')}\n${facts('pi1')}` };

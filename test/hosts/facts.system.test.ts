@@ -7,6 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { gatherFacts } from '../../src/hosts/facts.ts';
 import { createLocalTransport } from '../../src/hosts/local.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 import { createFolderPerTest, folder, prependPath, shells } from './shells.ts';
 
 const root = process.getuid?.() === 0;
@@ -177,15 +178,7 @@ it.each([
 });
 
 it('gatherFacts reports the output of a host that does not run Linux', async () => {
-  const odd: Transport = {
-    ...local(),
-    exec: async () => ({
-      code: 127,
-      stdout: Buffer.from('RouterOS'),
-      stderr: Buffer.from('bad command name'),
-      elapsedMs: 1,
-    }),
-  };
+  const odd = fakeTransport('pi1', () => ({ code: 127, stdout: 'RouterOS', stderr: 'bad command name' }));
   await expect(gatherFacts(odd, {})).rejects.toMatchObject({
     code: 'remote',
     host: 'pi1',

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { takeLock } from '../../src/hosts/lock.ts';
 import { LOCK_LOST } from '../../src/hosts/scripts/lock.ts';
-import { answeringHost } from './answering-host.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 interface Answer {
   code?: number;
@@ -14,7 +14,7 @@ const HELD = { code: 2, stdout: 'held\t90\tother\tann on desk\trun-7\n' };
 /** @param answers in turn; the last one for ever */
 function prepare(...answers: Answer[]) {
   const asked: string[] = [];
-  const host = answeringHost('pi1', (_, { args = [] }) => {
+  const host = fakeTransport('pi1', (_, { args = [] }) => {
     asked.push([args[0], ...args.slice(2)].join(' '));
     return (answers.length > 1 ? answers.shift() : answers[0]) ?? {};
   });
@@ -100,7 +100,7 @@ describe('a lock with a path and a run of its own', () => {
 
   it('sends who holds it, guards commands with that run, and is released even after an interruption', async () => {
     const sent: unknown[][] = [];
-    const host = answeringHost('pi1', (_, options) => {
+    const host = fakeTransport('pi1', (_, options) => {
       sent.push([options.args?.join(' '), options.signal === signal, String(options.input).split('\n').slice(-5)]);
       return {};
     });
@@ -117,7 +117,7 @@ describe('a lock with a path and a run of its own', () => {
   });
 
   it('reports the last five lines of a release that fails', async () => {
-    const host = answeringHost('pi1', (_, { args }) =>
+    const host = fakeTransport('pi1', (_, { args }) =>
       args?.[0] === 'take' ? {} : { code: 1, stderr: '1\n2\n3\n4\n5\n6\n' },
     );
     await expect((await takeLock(host, OPTIONS)).release()).rejects.toMatchObject({

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { allowLoginKey, findOrCreateLoginKey, readPublicKey } from '../../src/hosts/login-key.ts';
-import { answeringHost } from './answering-host.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 test('is made again if it cannot be read, as some keys that ssh2 generates', async () => {
   const home = mkdtempSync(join(tmpdir(), 'login-key-'));
@@ -26,7 +26,7 @@ test('is made again if it cannot be read, as some keys that ssh2 generates', asy
 test('is put on a host, or the host’s first word is told', async () => {
   const allow = (answer: { code?: number; stderr?: string }) =>
     allowLoginKey(
-      answeringHost('pi1', () => answer),
+      fakeTransport('pi1', () => answer),
       { publicKey: 'ssh-ed25519 AAAA' },
       new AbortController().signal,
     );

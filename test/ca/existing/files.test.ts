@@ -1,8 +1,8 @@
 /** Files of a CA that lie on a member: what the script's status means there. */
 import { expect, it } from 'vitest';
 import type { ExecOptions } from '../../../src/hosts/transport.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
 import { caExtensions, DAY, makeCertificate } from '../../pki/certificates.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 import { examined, severe } from './existing-support.ts';
 
 const NOW = Date.now();
@@ -13,7 +13,7 @@ const certFile = '/etc/kubernetes/pki/etcd/ca.crt';
 
 async function read(answer: { code?: number; stdout?: string }, path = certFile) {
   const asked: [string, boolean | undefined][] = [];
-  const host = answeringHost('pi1', (_, { input, privileged }: ExecOptions) => {
+  const host = fakeTransport('pi1', (_, { input, privileged }: ExecOptions) => {
     asked.push([String(input), privileged]);
     return answer;
   });

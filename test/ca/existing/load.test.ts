@@ -10,9 +10,9 @@ import { basicConstraints, type Extension, extendedKeyUsage, keyUsage } from '..
 import { OID } from '../../../src/pki/oids.ts';
 import type { PreflightFinding } from '../../../src/plan/finding.ts';
 import { createFolder } from '../../create-folder.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
 import { caExtensions, DAY, leafSpec, makeCertificate, type TestCertificate } from '../../pki/certificates.ts';
 import { readRows } from '../../rows.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 import { examined, type Setting, severe, stage } from './existing-support.ts';
 
 const folder = createFolder();
@@ -54,7 +54,7 @@ const damage = (label: string) => `-----BEGIN ${label}-----\nMAMCAQE=\n-----END 
 symlinkSync('loop', join(folder, 'loop'));
 const failing = (error: Error): Setting => ({
   existing: { certFile: '/etc/ca.crt', host: 'pi1' },
-  transports: new Map([['pi1', answeringHost('pi1', () => Promise.reject(error))]]),
+  transports: new Map([['pi1', fakeTransport('pi1', () => Promise.reject(error))]]),
 });
 
 const CASES: Readonly<Record<string, Setting>> = {

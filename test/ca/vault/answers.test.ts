@@ -1,7 +1,7 @@
 /**
  * What a run says and does for each answer of a Vault. After a change: npx vitest run test/ca/vault/answers.test.ts -u
  */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { WizardError } from '../../../src/base/errors.ts';
 import { groupBy } from '../../../src/base/group.ts';
 import { inspectCertificates } from '../../../src/pki/certificate.ts';
@@ -10,12 +10,11 @@ import { OID } from '../../../src/pki/oids.ts';
 import type { IssuedLeaf } from '../../../src/pki/types.ts';
 import { listLeafSpecs } from '../../../src/plan/leaves.ts';
 import { caExtensions, DAY, makeCertificate, NOW } from '../../pki/certificates.ts';
-import { CA, CannedVault, type Replies, type Reply, ROLE, signBy } from './canned-vault.ts';
+import { servePreparedVault } from '../../support/fake-vault.ts';
+import { CA, type Replies, type Reply, ROLE, signBy } from '../../support/vault-replies.ts';
 import { type OpenOptions, openSource, profileFor, type UnderTest } from './under-test.ts';
 
-const vault = new CannedVault();
-beforeAll(vault.start);
-afterAll(vault.stop);
+const vault = servePreparedVault();
 
 interface Case extends OpenOptions {
   replies?: Replies;

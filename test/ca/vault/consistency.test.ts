@@ -1,8 +1,8 @@
 /** Which refusals of Vault pass by themselves. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { VaultClient } from '../../../src/ca/vault/client.ts';
 import { Consistency, findNewCa, findTemporaryError } from '../../../src/ca/vault/consistency.ts';
-import { CannedVault } from './canned-vault.ts';
+import { servePreparedVault } from '../../support/fake-vault.ts';
 
 const answer = (status: number, ...errors: string[]) => ({ status, errors, data: {}, body: {} });
 const sum = (numbers: readonly number[] = []) => numbers.reduce((total, each) => total + each, 0);
@@ -66,9 +66,7 @@ it('a client names the last state that it knows, unless the request failed', () 
 });
 
 describe('a request to Vault', () => {
-  const vault = new CannedVault();
-  beforeAll(vault.start);
-  afterAll(vault.stop);
+  const vault = servePreparedVault();
   const controller = new AbortController();
   const request = () => {
     const settings = { address: vault.address, plainHttp: true };

@@ -6,10 +6,10 @@ import { inspectLogin } from '../../../src/ca/vault/inspect.ts';
 import { signLeaf } from '../../../src/ca/vault/sign.ts';
 import { parseCertificates } from '../../../src/pki/certificate.ts';
 import { leafSpec, NOW } from '../../pki/certificates.ts';
-import { CA, type Replies, type Reply, ROLE, signBy } from './canned-vault.ts';
-import { RecordingVault } from './recording-vault.ts';
+import { servePreparedVault } from '../../support/fake-vault.ts';
+import { CA, type Replies, type Reply, ROLE, signBy } from '../../support/vault-replies.ts';
 
-const vault = new RecordingVault();
+const vault = servePreparedVault();
 const DENIED: Reply = { status: 403, errors: ['1 error occurred:\n\t* permission denied\n\n'] };
 const LOOKUP = 'auth/token/lookup-self';
 

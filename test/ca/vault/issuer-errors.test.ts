@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { evaluateIssuers, readIssuer } from '../../../src/ca/vault/issuer.ts';
 import { parseCertificates } from '../../../src/pki/certificate.ts';
 import { caExtensions, makeCertificate, NOW } from '../../pki/certificates.ts';
-import { CA, type Replies } from './canned-vault.ts';
-import { RecordingVault } from './recording-vault.ts';
+import { servePreparedVault } from '../../support/fake-vault.ts';
+import { CA, type Replies } from '../../support/vault-replies.ts';
 
-const vault = new RecordingVault();
+const vault = servePreparedVault();
 const [DEFAULT, OWN] = ['pki/issuer/default/json', 'pki/issuer/own/json'];
 const OLD = { status: 404, errors: ['unsupported path'] };
 const NO_CA = { message: 'The PKI mount pki has no CA yet.' };

@@ -8,11 +8,11 @@ import { inspectCertificate } from '../../../src/pki/certificate.ts';
 import { stop } from '../../../src/plan/finding.ts';
 import { createFolder } from '../../create-folder.ts';
 import { caExtensions, DAY, leafSpec, makeCertificate, NOW } from '../../pki/certificates.ts';
-import { CA, type Replies, type Reply, ROLE, signBy } from './canned-vault.ts';
-import { RecordingVault } from './recording-vault.ts';
+import { servePreparedVault } from '../../support/fake-vault.ts';
+import { CA, type Replies, type Reply, ROLE, signBy } from '../../support/vault-replies.ts';
 import { type OpenOptions, openSource, profileFor } from './under-test.ts';
 
-const vault = new RecordingVault();
+const vault = servePreparedVault();
 const home = createFolder();
 type Settings = Parameters<typeof profileFor>[1];
 const USERPASS = { auth: 'userpass', username: 'etcd-{host}' } as const;

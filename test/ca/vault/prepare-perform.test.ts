@@ -6,11 +6,11 @@ import { planSteps } from '../../../src/ca/vault/prepare/plan.ts';
 import type { ApiRequest } from '../../../src/ca/vault/prepare/types.ts';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
 import { DAY, NOW } from '../../pki/certificates.ts';
-import { CA, type Replies, type Reply } from './canned-vault.ts';
-import { RecordingVault } from './recording-vault.ts';
+import { servePreparedVault } from '../../support/fake-vault.ts';
+import { CA, type Replies, type Reply } from '../../support/vault-replies.ts';
 import { profileFor } from './under-test.ts';
 
-const vault = new RecordingVault();
+const vault = servePreparedVault();
 const plan = (settings: Parameters<typeof profileFor>[1]) =>
   planSteps(
     profileFor({ address: 'https://vault.home' }, { roles: { server: 'r', peer: 'r', client: 'r' }, ...settings }),

@@ -1,18 +1,15 @@
 /** What the source does beside inspecting and signing: logins for hosts, and the hint for a new one. */
-import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { createVaultSource } from '../../../src/ca/vault/source.ts';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { createFolder } from '../../create-folder.ts';
 import { leafSpec, NOW } from '../../pki/certificates.ts';
-import { CannedVault } from './canned-vault.ts';
+import { servePreparedVault } from '../../support/fake-vault.ts';
 import { type OpenOptions, openSource, profileFor } from './under-test.ts';
 
 const folder = createFolder();
-const vault = new CannedVault();
-beforeAll(vault.start);
-beforeEach(() => vault.reset());
-afterAll(vault.stop);
+const vault = servePreparedVault();
 
 const SECRET = 'Quitte-7-Kiesel';
 const USERPASS = { auth: 'userpass', username: 'etcd-{host}' } as const;

@@ -7,7 +7,7 @@ import { acceptTypedAddress } from '../../../src/commands/app/typed-address.ts';
 import type { Interaction } from '../../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
 import type { WizardDraft } from '../../../src/wizard/types.ts';
-import { StoringVault } from '../../ca/vault/storing-vault.ts';
+import { FakeVault } from '../../support/fake-vault.ts';
 import { MemoryCluster } from '../../support/memory-cluster.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
@@ -48,7 +48,7 @@ it('has written each draft when its saving ends', async () => {
 });
 
 describe('with Vault', () => {
-  const vault = new StoringVault();
+  const vault = new FakeVault();
   beforeAll(() => vault.start());
   afterAll(vault.stop);
   const profile = (address = vault.address): ProfileFile => ({

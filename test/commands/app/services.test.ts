@@ -10,8 +10,8 @@ import type { RunEvent } from '../../../src/plan/events.ts';
 import type { Interaction } from '../../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
 import type { WizardDraft } from '../../../src/wizard/types.ts';
-import { StoringVault } from '../../ca/vault/storing-vault.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
+import { FakeVault } from '../../support/fake-vault.ts';
 import { MemoryCluster } from '../../support/memory-cluster.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
@@ -195,7 +195,7 @@ describe('the test of a host', () => {
 });
 
 describe('the check of a CA', () => {
-  const vault = new StoringVault();
+  const vault = new FakeVault();
   beforeAll(async () => {
     await vault.start();
     cluster.words.set(vault.address, 'http://VAULT');

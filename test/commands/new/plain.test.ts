@@ -2,12 +2,12 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { StoringVault } from '../../ca/vault/storing-vault.ts';
 import { listFacts } from '../../support/fake-facts.ts';
+import { FakeVault } from '../../support/fake-vault.ts';
 import { HostedHome } from '../../support/hosted-home.ts';
 
 const home = new HostedHome(['pi1']);
-const vault = new StoringVault();
+const vault = new FakeVault();
 
 beforeAll(async () => {
   await vault.start();

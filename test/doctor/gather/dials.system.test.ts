@@ -6,10 +6,10 @@ import { createLinks, waitForQuorum } from '../../../src/health/wait.ts';
 import { openTransport } from '../../../src/hosts/connect.ts';
 import { DialError, type Transport } from '../../../src/hosts/transport.ts';
 import { TestCluster } from '../../health/cluster.ts';
-import { loopback } from '../../health/transports.ts';
 import { freePort, MISSING, startSshd } from '../../hosts/sshd.ts';
 import { endWorld, makeWorld } from '../../hosts/world.ts';
 import { findEtcd } from '../../setup/etcd.ts';
+import { loopback } from '../../support/fake-transport.ts';
 
 const binary = (await findEtcd('3.5'))?.etcd;
 

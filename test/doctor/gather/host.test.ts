@@ -4,8 +4,8 @@ import { WizardError } from '../../../src/base/errors.ts';
 import { gatherHost } from '../../../src/doctor/gather/host.ts';
 import { DOCTOR_FILES_SCRIPT } from '../../../src/hosts/scripts/doctor-files.ts';
 import type { Transport } from '../../../src/hosts/transport.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
 import { process, type Records, record, text, unit } from '../../hosts/discovery/report.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 async function gather(records: Records, { kind = 'ssh', privilege = 'root', refusesRoot = false } = {}) {
   const lines = [record('uptime', ['50.0']), ...records.flat()].flatMap(({ key, fields, data }) => [
@@ -14,7 +14,7 @@ async function gather(records: Records, { kind = 'ssh', privilege = 'root', refu
   ]);
   const head = ['@etcd-wizard-clock 1700000050000000000', `@etcd-wizard-look ${privilege} uid=1000(pi)`];
   const asked: string[] = [];
-  const host: Transport = answeringHost('pi1', (_, { input }) => {
+  const host: Transport = fakeTransport('pi1', (_, { input }) => {
     if (refusesRoot && host.privilege !== 'none') throw new WizardError('privilege', 'No root');
     if (!String(input).includes(DOCTOR_FILES_SCRIPT.slice(-200)))
       return { code: 42, stdout: [...head, '@etcd-wizard-facts', ...lines, 'end\t\n'].join('\n') };

@@ -10,8 +10,8 @@ import { stringify } from 'yaml';
 import { gatherHost, type HostTarget } from '../../../src/doctor/gather/host.ts';
 import type { FactRecord } from '../../../src/hosts/facts-lines.ts';
 import { DOCTOR_FILES_SCRIPT } from '../../../src/hosts/scripts/doctor-files.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
 import { process, type Records, record, unit } from '../../hosts/discovery/report.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 const PEM = readFileSync(new URL('../../compatibility/state-616d8f1/signed/client.pem', import.meta.url));
 const SPKI = new X509Certificate(PEM).publicKey.export({ type: 'spki', format: 'der' });
@@ -163,7 +163,7 @@ async function gather({ records, flags = [], user, files = [], about, end = 'end
   const asked: string[] = [];
   const started = process({ pid: 7, argv: ['--name=a', ...flags], service: 'etcd', ...(user && { user }) });
   const found = records ?? [started, unit('etcd', '[Service]\nExecStart=/usr/bin/etcd\nUser=etcd\n', { MainPID: 7 })];
-  const host = answeringHost('pi1', (_script, { input, privileged }) => {
+  const host = fakeTransport('pi1', (_script, { input, privileged }) => {
     const text = String(input);
     if (text.includes(DOCTOR_FILES_SCRIPT.slice(-200))) {
       asked.push(...text.slice(text.lastIndexOf('say end')).split('\n').slice(2, -2));

@@ -13,8 +13,8 @@ import { formatDetour } from '../../../src/health/warnings.ts';
 import { DialError, type Transport } from '../../../src/hosts/transport.ts';
 import { type Replies, startFakeEtcd } from '../../health/fake-etcd.ts';
 import { plainServer, respond, STATUS } from '../../health/servers.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
 import { process, type Records, record } from '../../hosts/discovery/report.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 /** Answers the facts script with these records, and forbids forwarding. */
 function fakeHost(kind: Transport['kind'], ...records: Records): Transport {
@@ -23,7 +23,7 @@ function fakeHost(kind: Transport['kind'], ...records: Records): Transport {
     ...(data.length > 0 ? [data.toString('base64')] : []),
   ]);
   const head = ['@etcd-wizard-clock 1700000050000000000', '@etcd-wizard-look root uid=0(root)', '@etcd-wizard-facts'];
-  const host = answeringHost('pi', () => ({ code: 42, stdout: [...head, ...lines, 'end\t\n'].join('\n') }));
+  const host = fakeTransport('pi', () => ({ code: 42, stdout: [...head, ...lines, 'end\t\n'].join('\n') }));
   const dial = () => Promise.reject(new DialError('prohibited', 'administratively prohibited'));
   return Object.assign(host, { kind, label: 'pi@pi', privilege: 'root', dial });
 }
@@ -173,7 +173,7 @@ describe('a host that forbids forwarding', () => {
       ['pi', 'other'].map(async (name) => ({ name, clientUrl: await startPort(), peerUrl: await startPort() })),
     );
     const asked: string[] = [];
-    const { exec } = answeringHost('pi', (_, { input }) => {
+    const { exec } = fakeTransport('pi', (_, { input }) => {
       asked.push(String(input));
       return { stdout };
     });

@@ -4,14 +4,14 @@ import { sendArchive, switchPrograms } from '../../../src/engine/apply/archive.t
 import type { ApplyContext } from '../../../src/engine/options.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import type { ActionOf } from '../../../src/plan/types.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 const MIB = 2 ** 20;
 const ACTION = { host: 'pi1', arch: 'arm64', version: '3.6.1', sha256: 'ab', top: 'etcd', programs: ['etcd'] };
 
 async function send(lines: readonly string[], code = 0) {
   const events: RunEvent[] = [];
-  const host = answeringHost('pi1', (_, { onLine }) => {
+  const host = fakeTransport('pi1', (_, { onLine }) => {
     for (const line of lines) onLine?.(line, 'stdout');
     return { code, stdout: lines.join('\n') };
   });
@@ -59,7 +59,7 @@ it.each([
 });
 
 it('a release is activated with a place for the programs that it replaces', async () => {
-  const host = answeringHost('pi1', (_, { args }) => ({ code: 1, stdout: args?.join('\n') }));
+  const host = fakeTransport('pi1', (_, { args }) => ({ code: 1, stdout: args?.join('\n') }));
   const context = {
     profile: { name: 'lab' },
     stamp: 'STAMP',

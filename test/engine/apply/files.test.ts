@@ -9,7 +9,7 @@ import BOOT from '../../../src/hosts/scripts/boot.sh';
 import type { ActionOf, Content, FileChange } from '../../../src/plan/types.ts';
 import { getLayout } from '../../../src/runtimes/layout.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';
 
 type Files = Partial<ActionOf<'files'>>;
@@ -31,7 +31,7 @@ async function put(files: Files, fails?: string) {
     calls.push(`${name} ${JSON.stringify(value)}${typeof more === 'boolean' ? ` ${more}` : ''}`);
     if (name === fails) throw new WizardError('state', `${name} fails.`);
   };
-  const host = answeringHost('pi1', (script, { input, label }) => {
+  const host = fakeTransport('pi1', (script, { input, label }) => {
     const lines = String(input).split(/[\0\n]/);
     const shown = script === BOOT ? lines.filter((line) => /^(copy|file|remove)\t|^\(certificate/.test(line)) : lines;
     calls.push({ [`${label}`]: shown.filter(Boolean).map((line) => line.replaceAll('\t', ' ')) });
@@ -108,7 +108,7 @@ it.each<[Files, 'openrc' | undefined, string | undefined]>([
 describe('the step that writes files', () => {
   async function send(files: Files, more: object, code = 0) {
     const sent: { text: string; privileged?: boolean }[] = [];
-    const host = answeringHost('pi1', (_, { input, privileged }) => {
+    const host = fakeTransport('pi1', (_, { input, privileged }) => {
       sent.push({ text: String(input), privileged });
       return { code };
     });

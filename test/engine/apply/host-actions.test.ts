@@ -6,13 +6,13 @@ import { type ApplyContext, REPLAY } from '../../../src/engine/options.ts';
 import type { ExecOptions } from '../../../src/hosts/transport.ts';
 import { getKubelet } from '../../../src/runtimes/static-pod/service.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 const POD = { confFile: '/manifests/etcd.yaml', waitingFile: '/etcd.yaml', dataDir: '/data' };
 
 function prepare(answer = {}) {
   const asked: ExecOptions[] = [];
-  const host = answeringHost('pi1', (_, options) => (asked.push(options) === 1 ? answer : {}));
+  const host = fakeTransport('pi1', (_, options) => (asked.push(options) === 1 ? answer : {}));
   const context = {
     ...{ profile: profileOf(), operation: REPLAY, touched: new Set(), transports: new Map([['pi1', host]]) },
     service: createServiceControl(

@@ -9,7 +9,7 @@ import BOOT from '../../../src/hosts/scripts/boot.sh';
 import { COPY_FILE } from '../../../src/plan/host-copies.ts';
 import { SECRET_FILE } from '../../../src/plan/host-notify.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';
 
 afterEach(forgetKnown);
@@ -28,7 +28,7 @@ async function setUp(
   let copying = 0;
   let most = 0;
   const connect = (host: string, files: Files) =>
-    answeringHost(host, async (script, { args = [], input }) => {
+    fakeTransport(host, async (script, { args = [], input }) => {
       if (script === BOOT) installed[host] = String(input);
       const isCopy = script.includes('copy.sh begin');
       if (isCopy) most = Math.max(most, ++copying);
@@ -104,7 +104,7 @@ it.each([
   ['copies', 'copy.sh', setUpHostSnapshots, []],
 ])('a host whose first run for %s fails names the last line of %s', async (_, failing, work, start) => {
   const calls: unknown[] = [];
-  const host = answeringHost('pi1', (script, { args, input, timeoutMs }) => {
+  const host = fakeTransport('pi1', (script, { args, input, timeoutMs }) => {
     const manifest = String(input)
       .split(/[\0\n]/)
       .filter((line) => /^(folder|set|own|file)\t|^the-login$/.test(line));

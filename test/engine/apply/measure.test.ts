@@ -6,7 +6,7 @@ import type { ApplyContext } from '../../../src/engine/options.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import type { ActionOf } from '../../../src/plan/types.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 type Measure = ActionOf<'measure-disk'>;
 
@@ -19,7 +19,7 @@ async function notesOf(milliseconds: Record<string, number>, extraArgs: Record<s
   );
   const events: RunEvent[] = [];
   const transports = new Map(
-    Object.entries(milliseconds).map(([host, ms]) => [host, answeringHost(host, () => ({ stdout: printed(ms) }))]),
+    Object.entries(milliseconds).map(([host, ms]) => [host, fakeTransport(host, () => ({ stdout: printed(ms) }))]),
   );
   const context = {
     profile: profileOf({ etcd: { extraArgs } }),

@@ -6,7 +6,7 @@ import type { ApplyContext } from '../../../src/engine/options.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { serveChanging } from '../../health/changing-members.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';
 
 interface Given {
@@ -44,7 +44,7 @@ async function apply(ids: string[], { fails = [], atOnce, interrupts, journalRef
     plan: { state: 'stopped', actions },
     operation: { steps: { mend } },
     takeOver: [],
-    transports: new Map(hosts.map(({ name }) => [name, answeringHost(name, () => ({}))])),
+    transports: new Map(hosts.map(({ name }) => [name, fakeTransport(name, () => ({}))])),
     service: { start: async ({ host }: { host: string }) => void started.push(host) },
     state: {
       read: async () => ({ rotation: { atOnce } }),
@@ -114,7 +114,7 @@ describe('the course of steps', () => {
         beforeRound: async (_: unknown, round: number) => void course.push(`(${round})`),
       },
       takeOver,
-      transports: new Map([['b', answeringHost('b', () => ({}))]]),
+      transports: new Map([['b', fakeTransport('b', () => ({}))]]),
       touched: new Set(),
       state: { journal: async () => undefined },
       emit() {},
@@ -178,7 +178,7 @@ it.each([
     plan: { state: 'stopped', actions },
     operation: { allowed: {}, steps: { mend: (_: unknown, { host }: { host: string }) => note(`mend ${host}`) } },
     takeOver: [],
-    transports: new Map(hosts.map(({ name }) => [name, answeringHost(name, () => ({}))])),
+    transports: new Map(hosts.map(({ name }) => [name, fakeTransport(name, () => ({}))])),
     service: { start: ({ host }: { host: string }) => note(`start ${host}`) },
     state: { read: async () => ({}), saveUnreadTrust: async () => undefined, journal: async () => undefined },
     credentials: async () => ({ caPem: '', certPem: '', keyPem: '' }),

@@ -4,10 +4,11 @@ import { expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import { installPackage } from '../../../src/engine/apply/package.ts';
 import { type ApplyContext, REPLAY } from '../../../src/engine/options.ts';
-import type { Transport } from '../../../src/hosts/transport.ts';
+import type { ExecOptions, Transport } from '../../../src/hosts/transport.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import type { ActionOf } from '../../../src/plan/types.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 type Install = ActionOf<'install-package'>;
 
@@ -19,16 +20,16 @@ async function install(
 ) {
   const asked: unknown[] = [];
   const events: RunEvent[] = [];
-  const exec: Transport['exec'] = async (_, options) => {
+  const answer = (_: string, options: ExecOptions) => {
     asked.push(options);
-    for (const line of output.split('\n')) options?.onLine?.(line, 'stdout');
-    return { code: 1, stdout: Buffer.from(output), stderr: Buffer.alloc(0), elapsedMs: 1 };
+    for (const line of output.split('\n')) options.onLine?.(line, 'stdout');
+    return { code: 1, stdout: output };
   };
   const context = {
     profile: profileOf({}),
     touched: new Set<string>(),
     operation: REPLAY,
-    transports: new Map([['pi1', { host: 'pi1', privilege, exec } as Transport]]),
+    transports: new Map([['pi1', fakeTransport('pi1', answer, { privilege })]]),
     emit: (event) => void events.push(event),
     signal: new AbortController().signal,
   } as Partial<ApplyContext> as ApplyContext;

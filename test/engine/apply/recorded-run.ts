@@ -19,7 +19,7 @@ import type { Plan } from '../../../src/plan/types.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { serveMembers } from '../../health/fake-members.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 /** Longer scripts have tests of their own. */
 const MOST_LINES = 8;
@@ -100,7 +100,7 @@ export async function record({
   const transports = names
     .filter((name) => name !== 'controller')
     .map((name) => {
-      const transport = answeringHost(name, (script, options) => {
+      const transport = fakeTransport(name, (script, options) => {
         ran.get(name)?.push(describe(script, options));
         if (options.label === fails) return { code: 1, stderr: 'mv: Input/output error\n' };
         return {};

@@ -1,12 +1,12 @@
 /** What is logged of a script, and kept of its failure. */
 import { expect, it } from 'vitest';
 import { runScript } from '../../../src/engine/apply/run-on.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 it('a script logs the last state of each line, and fails with its last 12 lines', async () => {
   const lines = Array.from({ length: 13 }, (_, line) => `line ${line}`);
   const logged: unknown[] = [];
-  const host = answeringHost('pi1', (_, { onLine, timeoutMs }) => {
+  const host = fakeTransport('pi1', (_, { onLine, timeoutMs }) => {
     logged.push(timeoutMs);
     onLine?.('10 %\r100 % \r', 'stdout');
     return { code: 3, stdout: `${lines.join('\n')}\n@got 5\n` };

@@ -1,10 +1,11 @@
 /** Starting and stopping a member: what is reported meanwhile, and what an error tells. */
+
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { createServiceControl } from '../../../src/engine/apply/service.ts';
-import type { ExecOptions, Transport } from '../../../src/hosts/transport.ts';
 import { getOpenrc } from '../../../src/runtimes/openrc/service.ts';
 import { getSystemd } from '../../../src/runtimes/systemd/service.ts';
 import type { ServiceManager } from '../../../src/runtimes/types.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 interface Answer {
   code?: number;
@@ -18,18 +19,18 @@ interface Answer {
 /** A host that answers by the label of a command. */
 function world(manager: ServiceManager, answers: Record<string, Answer>) {
   const [ran, states]: [string[], string[]] = [[], []];
-  const exec = async (_script: string, { label = '', onLine, timeoutMs }: ExecOptions = {}) => {
+  const transport = fakeTransport('pi1', async (_, { label = '', onLine, timeoutMs }) => {
     ran.push(`${label} ${timeoutMs}`);
-    const { code = 0, stdout = '', stderr = '', lines = [], afterMs = 0 } = answers[label] ?? {};
+    const { lines = [], afterMs = 0, ...result } = answers[label] ?? {};
     for (const line of lines) onLine?.(line, 'stdout');
     if (afterMs > 0) await new Promise((resolve) => setTimeout(resolve, afterMs));
-    return { code, stdout: Buffer.from(stdout), stderr: Buffer.from(stderr), elapsedMs: 1 };
-  };
+    return result;
+  });
   const control = createServiceControl(
     () => manager,
     (host, state) => states.push(`${host}: ${state}`),
   );
-  return { control, transport: { host: 'pi1', exec } as unknown as Transport, ran, states };
+  return { control, transport, ran, states };
 }
 
 const systemd = getSystemd('etcd.service');

@@ -14,7 +14,7 @@ import type { ApplyContext } from '../../../src/engine/options.ts';
 import type { Action } from '../../../src/plan/types.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { type ChangingMember, serveChanging } from '../../health/changing-members.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 type Start = Parameters<typeof startMember>[1];
 const start = (host: string, version?: string): Start =>
@@ -38,7 +38,7 @@ async function prepare(
     profile: profileOf({ hosts }),
     profileArg: 'lab',
     plan: { actions } as never,
-    transports: new Map(members.map(({ name }) => [name, answeringHost(name, () => ({}))])),
+    transports: new Map(members.map(({ name }) => [name, fakeTransport(name, () => ({}))])),
     service: {
       start: async ({ host }: { host: string }, { signal }: { signal: AbortSignal }) => {
         started.push(host);

@@ -1,4 +1,5 @@
 /** Whether a member may be restarted is a question of votes alone: asked of real members, with an alarm and with a learner. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { applyPlan } from '../../../src/engine/apply/run.ts';
 import type { ServiceControl } from '../../../src/engine/apply/service.ts';
@@ -6,13 +7,14 @@ import { assertQuorumWithout } from '../../../src/engine/apply/start.ts';
 import { type ApplyContext, REPLAY } from '../../../src/engine/options.ts';
 import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
 import { observeCluster, waitForQuorum } from '../../../src/health/wait.ts';
-import { DialError, type Transport } from '../../../src/hosts/transport.ts';
+import { DialError } from '../../../src/hosts/transport.ts';
 import type { Action } from '../../../src/plan/types.ts';
 import { findFreePorts } from '../../../src/sandbox/ports.ts';
 import type { ClusterState } from '../../../src/state/cluster.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { TestCluster } from '../../health/cluster.ts';
 import { findEtcd } from '../../setup/etcd.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 const binary = (await findEtcd('3.5'))?.etcd;
 const { signal } = new AbortController();
@@ -89,10 +91,7 @@ describe.skipIf(binary === undefined)('three members and a learner', () => {
         transports: new Map(
           names.map((host) => [
             host,
-            {
-              host,
-              dial: async () => Promise.reject(new DialError('prohibited', '')),
-            } as Partial<Transport> as Transport,
+            fakeTransport(host, undefined, { dial: () => Promise.reject(new DialError('prohibited', '')) }),
           ]),
         ),
         service: { start } as Partial<ServiceControl> as ServiceControl,

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import { isTakeOver, takeOverHosts } from '../../../src/engine/apply/take-over.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';
 
 const ACTIONS = [
@@ -21,7 +21,7 @@ it.each<[string, failing: RegExp]>([
   const calls: string[] = [];
   const fails = (call: string) => calls.push(call) > 0 && failing.test(call);
   const connect = (host: string) =>
-    answeringHost(host, (script, { label, args = [], privileged, signal }) => {
+    fakeTransport(host, (script, { label, args = [], privileged, signal }) => {
       // The run is interrupted, which must not keep anything from being put back.
       expect({ privileged, isAborted: signal?.aborted }).toEqual({ privileged: true, isAborted: label === 'check' });
       const call = [host, label, ...args, ...(script.includes('\n') ? [] : [`(${script})`])].join(' ');

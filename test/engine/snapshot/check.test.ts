@@ -5,7 +5,7 @@ import { checkSnapshot, parseHash } from '../../../src/engine/snapshot/check.ts'
 import CHECK_HOST_SNAPSHOT from '../../../src/hosts/scripts/check-host-snapshot.sh';
 import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
 import { CHECK_SNAPSHOT } from '../../../src/hosts/scripts/snapshot-check.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';
 
 type Answer = { code?: number; stdout?: string; stderr?: string } | WizardError;
@@ -18,7 +18,7 @@ const RESTORED = { stdout: `${formatHash(8)}\n` };
 async function check(...answers: [Answer, Answer?][]) {
   const calls: string[] = [];
   const places = answers.map(([probe, restore = RESTORED], index) => {
-    const transport = answeringHost(`pi${index}`, (script, { args = [], privileged }) => {
+    const transport = fakeTransport(`pi${index}`, (script, { args = [], privileged }) => {
       calls.push(`pi${index} ${privileged ? '#' : '$'} ${args.join('|')}`);
       const answer = script === PROBE_TOOLS ? probe : restore;
       if (answer instanceof WizardError) throw answer;
@@ -84,7 +84,7 @@ it.each([
   ['of this machine is sent', { path: '/a.db' }, CHECK_SNAPSHOT],
 ])('a file %s', async (_, source, expected) => {
   const scripts: string[] = [];
-  const transport = answeringHost('pi1', (script) => (scripts.push(script) === 1 ? TOOLS : RESTORED));
+  const transport = fakeTransport('pi1', (script) => (scripts.push(script) === 1 ? TOOLS : RESTORED));
   const { signal } = new AbortController();
   const options = { source, bytes: 1, version: '3.5.16', revision: 9, hashes: [], signal, onProgress() {} };
   await checkSnapshot([{ transport, folders: ['/srv'], privileged: true }], options);

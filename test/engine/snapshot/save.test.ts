@@ -9,7 +9,7 @@ import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { RequestHome } from '../../features/request-home.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 import { MemoryEtcd } from '../../support/memory-etcd.ts';
 import { settle } from '../outcome.ts';
 
@@ -35,7 +35,7 @@ async function take({ hash, change, signal = new AbortController().signal }: Giv
   await state.saveAdopted({ pi1: { settings: {} } }, 1);
   const asked: string[] = [];
   const connect = (host: string) =>
-    answeringHost(host, async (script, { input }) => {
+    fakeTransport(host, async (script, { input }) => {
       asked.push(host);
       if (script === PROBE_TOOLS) return { stdout: hash ? `version ${VERSION}\nfolder /var/tmp\n` : '' };
       if (typeof input === 'function') for await (const _ of input());

@@ -5,10 +5,10 @@ import { beforeEach, expect, it } from 'vitest';
 import { createAppServices } from '../../../src/commands/app/services.ts';
 import { createCsr } from '../../../src/pki/leaf.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
-import { CA, signBy } from '../../ca/vault/canned-vault.ts';
 import { fakeIo } from '../../commands/app/fake-io.ts';
 import { leafSpec, makeCertificate, NOW, rootSpec } from '../../pki/certificates.ts';
 import { HostedHome } from '../../support/hosted-home.ts';
+import { CA, signBy } from '../../support/vault-replies.ts';
 
 const home = new HostedHome([]);
 const at = (name: string) => join(home.path, name);

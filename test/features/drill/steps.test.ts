@@ -8,10 +8,10 @@ import type { ExecOptions } from '../../../src/hosts/transport.ts';
 import { listLeafSpecs } from '../../../src/plan/leaves.ts';
 import { formatOutcome, settle } from '../../engine/outcome.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
-type Answer = Parameters<typeof answeringHost>[1];
+type Answer = NonNullable<Parameters<typeof fakeTransport>[1]>;
 type Step = (context: ApplyContext, action: never, report: DrillReport) => Promise<void>;
 type Given = Partial<ApplyContext> & { isCrammed?: boolean };
 
@@ -29,7 +29,7 @@ async function perform(
     hosts.push({ name, address: '127.0.0.1', clientPort: await etcd.start(name), peerPort: 2380 + index });
   const calls: string[] = [];
   const events: unknown[] = [];
-  const host = answeringHost('pi2', (script, options) => {
+  const host = fakeTransport('pi2', (script, options) => {
     const args = options.args?.map((each) => (each.includes('systemctl') ? 'SCRIPT' : each)) ?? [];
     calls.push(`${options.privileged ? '#' : '$'} ${[options.label, ...args].join(' | ')}`);
     return answer(etcd)(script, options);

@@ -5,11 +5,11 @@ import { setOldAddress } from '../../../src/features/members/steps.ts';
 import { OLD_ADDRESSES_FILE } from '../../../src/plan/questions.ts';
 import type { ActionOf } from '../../../src/plan/types.ts';
 import { formatOutcome, settle } from '../../engine/outcome.ts';
-import { answeringHost } from '../../hosts/answering-host.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 async function set(more: Partial<ActionOf<'old-address'>>, failure?: string, touched = new Set<string>()) {
   const calls: unknown[] = [];
-  const host = answeringHost('pi1', (_, { args }) => {
+  const host = fakeTransport('pi1', (_, { args }) => {
     calls.push(args);
     return failure === undefined ? {} : { code: 1, stdout: failure };
   });

@@ -1,16 +1,16 @@
 /** `vault check` with a Vault that answers as told: each finding has its sign, and a failure its exit code. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { CannedVault, type Replies, ROLE } from '../../ca/vault/canned-vault.ts';
+import { beforeAll, expect, it } from 'vitest';
 import { NOW } from '../../pki/certificates.ts';
+import { servePreparedVault } from '../../support/fake-vault.ts';
 import { HostedHome } from '../../support/hosted-home.ts';
+import { type Replies, ROLE } from '../../support/vault-replies.ts';
 
 const home = new HostedHome([]);
-const vault = new CannedVault();
+const vault = servePreparedVault();
 
 beforeAll(async () => {
-  await vault.start();
   home.words.set(vault.address, 'http://VAULT');
   const roles = { server: 'pi1', peer: 'pi1', client: 'pi1' };
   const hosts = [{ name: 'pi1', address: '10.0.11.1', dnsNames: ['etcd.home'] }];
@@ -18,7 +18,6 @@ beforeAll(async () => {
   const ca = { source: 'vault', vault: settings };
   await writeFile(join(home.path, 'lab.yaml'), JSON.stringify({ schemaVersion: 1, name: 'lab', hosts, ca }));
 });
-afterAll(vault.stop);
 
 /** @param input typed at a terminal */
 function check(replies: Replies, options = '', input?: string): Promise<string> {

@@ -2,11 +2,11 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
-import { StoringVault } from '../../ca/vault/storing-vault.ts';
+import { FakeVault } from '../../support/fake-vault.ts';
 import { HostedHome } from '../../support/hosted-home.ts';
 
 export class VaultHome extends HostedHome<never> {
-  readonly vault = new StoringVault();
+  readonly vault = new FakeVault();
   protected override readonly place = 'in Vault';
   readonly credentials = join(this.path, 'lab-vault-credentials.env');
 

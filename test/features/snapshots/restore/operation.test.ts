@@ -7,7 +7,7 @@ import type { ApplyContext } from '../../../../src/engine/options.ts';
 import { createRestore } from '../../../../src/features/snapshots/restore/operation.ts';
 import type { Transport } from '../../../../src/hosts/transport.ts';
 import { profileOf } from '../../../etcd/fixtures.ts';
-import { answeringHost } from '../../../hosts/answering-host.ts';
+import { fakeTransport } from '../../../support/fake-transport.ts';
 import { Home } from '../../../support/home.ts';
 import { RESTORE } from './request.ts';
 
@@ -33,7 +33,7 @@ async function restore(transport: Transport, bytes = 0): Promise<string[]> {
 
 it('sends the whole file with its size in kB, and reports each tenth once', async () => {
   const [received, sent]: [string[], string[][]] = [[], []];
-  const host = answeringHost('pi1', async (_script, { args = [], input }) => {
+  const host = fakeTransport('pi1', async (_script, { args = [], input }) => {
     sent.push([...args]);
     if (typeof input === 'function') received.push(await text(input()));
     return {};
@@ -53,7 +53,7 @@ it.each([
   ['panic: no such bucket\n@! etcd could not restore it', 'etcd could not restore it.'],
   ['Killed', undefined],
 ])('fails with the reason that the host gives: %j', async (stderr, why) => {
-  await expect(restore(answeringHost('pi1', () => ({ code: 70, stderr })))).rejects.toMatchObject({
+  await expect(restore(fakeTransport('pi1', () => ({ code: 70, stderr })))).rejects.toMatchObject({
     message: 'pi1: its new data could not be made. The present data is untouched.',
     why,
   });

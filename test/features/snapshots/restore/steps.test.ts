@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { ApplyContext } from '../../../../src/engine/options.ts';
 import { createRestore } from '../../../../src/features/snapshots/restore/operation.ts';
-import { answeringHost } from '../../../hosts/answering-host.ts';
+import { fakeTransport } from '../../../support/fake-transport.ts';
 import { RequestHome } from '../../request-home.ts';
 import { RESTORE } from './request.ts';
 
@@ -24,7 +24,7 @@ it('a restore can be given up until members stop, and blocks other commands only
 });
 
 it('the new data is put in place, or the host’s reason is shown', async () => {
-  const host = answeringHost('pi1', (_, { args }) => ({ code: 1, stdout: `@! no ${args?.join('|')}` }));
+  const host = fakeTransport('pi1', (_, { args }) => ({ code: 1, stdout: `@! no ${args?.join('|')}` }));
   const context = { transports: new Map([['pi1', host]]), touched: new Set(), emit() {} } as unknown as ApplyContext;
   const action = { host: 'pi1', folder: '/new', dataDir: '/data' };
   await expect(createRestore(RESTORE).steps?.['snapshot-place']?.(context, action as never)).rejects.toMatchObject({

@@ -1,14 +1,21 @@
-/** A Vault that keeps what is written to it, as far as `vault prepare` asks: mounts, CAs, roles, policies and logins. */
-import { type CaMaterials, createIntermediate, openCa } from '../../../src/pki/ca.ts';
-import { exportPrivateKey } from '../../../src/pki/keys.ts';
-import { caExtensions, DAY, makeCertificate } from '../../pki/certificates.ts';
-import { type JsonReply, type JsonRequest, JsonServer } from './json-server.ts';
+/**
+ * A Vault on loopback. It stores what `vault prepare` writes (mounts, CAs, roles, policies and logins), and a test can
+ * replace the reply for any path.
+ */
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { afterAll, beforeAll, beforeEach, onTestFinished } from 'vitest';
+import { VaultClient } from '../../src/ca/vault/client.ts';
+import { VaultSession } from '../../src/ca/vault/session.ts';
+import { type CaMaterials, createIntermediate, openCa } from '../../src/pki/ca.ts';
+import { exportPrivateKey } from '../../src/pki/keys.ts';
+import { caExtensions, DAY, makeCertificate, NOW } from '../pki/certificates.ts';
+import { type Fields, HEALTH, PREPARED, type Replies, type Reply } from './vault-replies.ts';
 
-type Fields = Readonly<Record<string, unknown>>;
-
-const found = (data: object): JsonReply => ({ status: 200, body: { data } });
-const MISSING: JsonReply = { status: 404, body: { errors: [] } };
-const DONE: JsonReply = { status: 204 };
+const found = (data: object): Reply => ({ data });
+const MISSING: Reply = { status: 404, errors: [] };
+const DONE: Reply = { status: 204 };
 const DAY_SECONDS = 86_400;
 /** Vault returns durations as numbers. */
 const toSeconds = (value: unknown): unknown => {
@@ -16,7 +23,10 @@ const toSeconds = (value: unknown): unknown => {
   return count === undefined ? value : Number(count) * (unit === 'h' ? 3600 : 60);
 };
 
-export class StoringVault extends JsonServer {
+export class FakeVault {
+  /** Method, path, token and status of each request. */
+  readonly seen: string[] = [];
+  readonly requests: [request: string, body: Fields][] = [];
   /** By path: mounts, roles, policies, users, … */
   readonly objects = new Map<string, Fields>();
   /** By mount. */
@@ -30,9 +40,49 @@ export class StoringVault extends JsonServer {
   /** Names of the keys in a mount. */
   readonly keys = new Map<string, string[]>();
   #signed: CaMaterials | undefined;
+  readonly #defaults: Replies;
+  readonly #now: () => number;
+  #replies: Replies;
+  #aheadMs = 0;
+  readonly #used = new Map<string, number>();
+  readonly #server = createServer((request, response) => void this.#serve(request, response));
 
-  reset(): void {
-    for (const each of [this.objects, this.cas, this.rights, this.keys]) each.clear();
+  constructor(defaults: Replies = {}, now = () => Date.now()) {
+    this.#defaults = defaults;
+    this.#replies = defaults;
+    this.#now = now;
+  }
+
+  get address(): string {
+    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  }
+
+  start = (): Promise<void> => new Promise((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
+  stop = (): Promise<void> =>
+    new Promise((resolve) => {
+      this.#server.close(() => resolve());
+      this.#server.closeAllConnections();
+    });
+
+  /** @param replies override the default replies and the stored state @param aheadMs skew of Vault's clock */
+  reset(replies: Replies = {}, aheadMs = 0): void {
+    for (const each of [this.objects, this.cas, this.rights, this.keys, this.#used]) each.clear();
+    this.#replies = { ...this.#defaults, ...replies };
+    this.#aheadMs = aheadMs;
+    this.seen.length = 0;
+    this.requests.length = 0;
+  }
+
+  /** The client is closed after the test. */
+  connect(namespace?: string): VaultClient {
+    const options = { signal: new AbortController().signal, now: this.#now };
+    const client = new VaultClient({ address: this.address, namespace }, options);
+    onTestFinished(() => client.close());
+    return client;
+  }
+
+  openSession(namespace?: string): VaultSession {
+    return new VaultSession(this.connect(namespace), 's.of-pi1', { label: 'Your token', obtained: false });
   }
 
   /** A root CA. */
@@ -42,9 +92,32 @@ export class StoringVault extends JsonServer {
     this.cas.set(mount, { certificatePem: pem, keyPem: exportPrivateKey(key) });
   }
 
-  protected async answer({ method, path, body }: JsonRequest): Promise<JsonReply> {
-    if (path === 'sys/health')
-      return { status: 200, body: { initialized: true, sealed: false, standby: false, version: '1.20.0' } };
+  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const url = new URL(request.url ?? '', 'http://vault');
+    const method = url.searchParams.get('list') === 'true' ? 'LIST' : (request.method ?? '');
+    const path = decodeURIComponent(url.pathname.replace('/v1/', ''));
+    const body: Fields = JSON.parse((await text(request)) || '{}');
+    this.requests.push([`${method} ${path}`, body]);
+
+    const reply = await (this.#findReply(path, body) ?? this.#answerFromState(method, path, body));
+    const { errors, data = null, more = {}, status = errors ? 400 : 200, headers } = reply;
+    const token = request.headers['x-vault-token'];
+    this.seen.push(`${method} ${path}${token ? ` by ${token}` : ''}: ${status}`);
+    response.writeHead(status, { date: new Date(this.#now() + this.#aheadMs).toUTCString(), ...headers });
+    if (status === 204) response.end();
+    else response.end(typeof more === 'string' ? more : JSON.stringify(errors ? { errors } : { data, ...more }));
+  }
+
+  #findReply(path: string, body: Fields): Reply | Promise<Reply> | undefined {
+    const given = this.#replies[path] ?? this.#replies['*'];
+    const count = this.#used.get(path) ?? 0;
+    this.#used.set(path, count + 1);
+    const answer = Array.isArray(given) ? (given[count] ?? given.at(-1)) : given;
+    return typeof answer === 'function' ? answer(body, path) : answer;
+  }
+
+  async #answerFromState(method: string, path: string, body: Fields): Promise<Reply> {
+    if (path === 'sys/health') return { more: HEALTH };
     if (path === 'auth/token/lookup-self') return found({ policies: ['root'], display_name: 'token', ttl: 0 });
     if (path === 'sys/capabilities-self')
       return found(Object.fromEntries((body.paths as string[]).map((each) => [each, this.#listRights(each)])));
@@ -52,7 +125,7 @@ export class StoringVault extends JsonServer {
     if (method === 'LIST') return this.#list(path);
     if (path === this.failsAt) {
       this.failsAt = '';
-      return { status: 500, body: { errors: ['disk full'] } };
+      return { status: 500, errors: ['disk full'] };
     }
     this.changes.push(`${method} ${path} ${JSON.stringify(body)}`);
     return this.#write(path, body);
@@ -61,7 +134,7 @@ export class StoringVault extends JsonServer {
   #listRights = (path: string): string[] =>
     [...this.rights].find(([beginning]) => path.startsWith(beginning))?.[1] ?? ['root'];
 
-  #read(path: string): JsonReply {
+  #read(path: string): Reply {
     const group = /^sys\/(?:mounts|auth)$/.exec(path)?.[0];
     if (group !== undefined)
       return found(
@@ -77,7 +150,7 @@ export class StoringVault extends JsonServer {
     return object ? found(object) : MISSING;
   }
 
-  #list(path: string): JsonReply {
+  #list(path: string): Reply {
     const mount = path.slice(0, path.lastIndexOf('/'));
     const names = path.endsWith('/keys') ? this.keys.get(mount) : undefined;
     if (names)
@@ -87,7 +160,7 @@ export class StoringVault extends JsonServer {
     return keys ? found({ keys }) : MISSING;
   }
 
-  async #write(path: string, body: Fields): Promise<JsonReply> {
+  async #write(path: string, body: Fields): Promise<Reply> {
     const [, mount = '', action] =
       /^(.+)\/(root\/generate\/internal|root\/sign-intermediate|intermediate\/[\w/-]+|tune|custom-secret-id)$/.exec(
         path,
@@ -132,4 +205,13 @@ export class StoringVault extends JsonServer {
     ...Object.fromEntries(Object.entries(body).map(([name, value]) => [name, toSeconds(value)])),
     ...(config !== undefined && { config: this.#store(config as Fields) }),
   });
+}
+
+/** A Vault that is set up for pi1, runs during the tests of the calling file or suite, and is reset before each. */
+export function servePreparedVault(): FakeVault {
+  const vault = new FakeVault(PREPARED, () => NOW);
+  beforeAll(vault.start);
+  beforeEach(() => vault.reset());
+  afterAll(vault.stop);
+  return vault;
 }
