@@ -45,7 +45,7 @@ const STARTS: Readonly<Record<string, Start>> = {
   'a file without end': { args: ['--config-file=etcd.yml'], file: '['.repeat(600) },
 };
 
-it.each(['3.4.23', '3.5.16', '3.6.8', undefined])('the settings of etcd %s are as in the file', async (version) => {
+it('flags, variables and the configuration file combine as in etcd', async () => {
   const texts = Object.entries(STARTS).map(([title, { args = [], variables = [], file }]) => {
     const { settings, unknown, configFile } = resolveSettings({
       args: args.map((value, index) => ({ value, from: `word ${index + 1}` })),
@@ -54,7 +54,7 @@ it.each(['3.4.23', '3.5.16', '3.6.8', undefined])('the settings of etcd %s are a
         return { name, value, from: `line ${index + 1}` };
       }),
       configFile: (path) => (file === undefined ? undefined : { path: `/etc/${path}`, text: file, modifiedAt: 7 }),
-      ...(version !== undefined && { version }),
+      version: '3.5.16',
     });
     const shown = settings
       // The defaults are the same each time.
@@ -71,5 +71,16 @@ it.each(['3.4.23', '3.5.16', '3.6.8', undefined])('the settings of etcd %s are a
       '',
     ].join('\n');
   });
-  await expect(texts.join('\n')).toMatchFileSnapshot(`effective-settings-${version ?? 'unknown'}.txt`);
+  await expect(texts.join('\n')).toMatchFileSnapshot('effective-settings.txt');
+});
+
+it.each([
+  ['3.4.23', ['--feature-gates']],
+  ['3.5.16', ['--debug', '--feature-gates']],
+  ['3.6.8', ['--debug', '--enable-v2']],
+  [undefined, []],
+])('etcd %s does not know the flags %j', (version, expected) => {
+  const args = ['--debug', '--enable-v2', '--feature-gates=A=true'].map((value) => ({ value, from: 'the command' }));
+  const { unknown } = resolveSettings({ args, environment: [], configFile: () => undefined, version });
+  expect(unknown.map(({ name }) => name)).toEqual(expected);
 });

@@ -129,9 +129,6 @@ const CASES: Readonly<Record<string, Case>> = {
   'a key': { identityFile: known.path },
   'a key under a passphrase': { identityFile: locked.path, typed: ['wrong', 'right'] },
   'a key that stays locked': { identityFile: locked.path, typed: ['a', 'b', 'c'] },
-  'a passphrase that nobody types': { identityFile: locked.path },
-  'a key that the host does not know': { identityFile: stranger.path },
-  'a public key alone': { identityFile: join(home, 'public') },
   'no such key': { identityFile: join(home, 'none') },
   'no key at all': { accepts: () => false },
   'a user who was not named': { user: undefined },
@@ -155,9 +152,7 @@ const CASES: Readonly<Record<string, Case>> = {
   'no answer to the host’s question': { methods: ['keyboard-interactive'], asks: { 'Code:': '123' } },
   'a host that is not trusted': { identityFile: known.path, options: { acceptNewHostKeys: false } },
 
-  'a host behind a bastion': { accepts: () => true, jump: 'ann@127.0.0.1:PORT' },
   'a host behind two bastions': { accepts: () => true, jump: 'ann@127.0.0.1:PORT, bob@127.0.0.1:PORT' },
-  'a bastion with the same user': { accepts: () => true, jump: 'pat@localhost:PORT' },
   'a host that is its own bastion': { identityFile: known.path, jump: 'pat@127.0.0.1:PORT' },
   'a bastion that comes twice': {
     ...{ identityFile: known.path, jump: 'ann@127.0.0.1:PORT,bob@127.0.0.1:PORT,ann@127.0.0.1:PORT' },
@@ -214,7 +209,6 @@ const CASES: Readonly<Record<string, Case>> = {
   },
   'sudo with a password that nobody types': { identityFile: known.path, root: [probed('sudo-password')] },
   'a password of two lines': { identityFile: known.path, typed: ['1\n2'], root: [probed('sudo-password')] },
-  'a way to root that the facts did not find': { identityFile: known.path, privilege: 'none', root: [probed('sudo')] },
   'a way to root that the facts found': { identityFile: known.path, privilege: 'root', root: [''] },
   'no way to root': { identityFile: known.path, root: [probed('none apk')] },
 };

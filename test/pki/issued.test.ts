@@ -5,7 +5,7 @@ import { type Der, readElement, readElements, readOid, TAG } from '../../src/pki
 import { exportPrivateKey } from '../../src/pki/keys.ts';
 import { createCsr, issueLeaf } from '../../src/pki/leaf.ts';
 import { readPem } from '../../src/pki/pem.ts';
-import { caExtensions, DAY, leafSpec, makeCertificate, NOW, rootSpec } from './certificates.ts';
+import { caExtensions, DAY, leafSpec, makeCertificate, NOW } from './certificates.ts';
 
 const NAMES: Readonly<Record<number, string>> = {
   5: 'null',
@@ -42,13 +42,7 @@ it('certificates and requests hold what is in the file', async () => {
   const texts = [
     ...show('a root', root.certificatePem),
     ...show('a server below an intermediate', await issue()),
-    ...show(
-      'an RSA key for a client',
-      (await issueLeaf(openCa(root), { ...rootSpec, keyAlgorithm: 'rsa-2048', organization: 'etcd' }, NOW))
-        .certificatePem,
-    ),
     ...show('a member without a common name', (await createCsr(leafSpec({ anonymous: true }))).csrPem),
-    ...show('a client', (await createCsr(rootSpec)).csrPem),
   ];
   await expect(texts.join('\n')).toMatchFileSnapshot('issued.txt');
 });

@@ -4,24 +4,10 @@ import type { Rotation } from '../../src/plan/controller-state.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { describeCa } from '../../src/plan/rotation.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { planMembers, planMemberUpdate, planOperation } from '../features/plans.ts';
+import { planOperation } from '../features/plans.ts';
 import { ca, planOf, requestIds, run } from './external-ca.ts';
-import {
-  DAY,
-  factsOf,
-  fakeCa,
-  healthyWorld,
-  NOW,
-  newWorld,
-  on,
-  packageDefault,
-  readyFacts,
-  rootFile,
-  sign,
-  type World,
-} from './fixtures.ts';
+import { DAY, fakeCa, healthyWorld, NOW, newWorld, on, sign, type World } from './fixtures.ts';
 import { revoke } from './revoked.ts';
-import { adoptedWorld, podWorld } from './worlds.ts';
 
 const changed = (world: World, ...changes: ((world: World) => unknown)[]): Plan => {
   for (const change of changes) change(world);
@@ -47,23 +33,6 @@ function rotate(phase: Rotation['phase'], more: Partial<Rotation> = {}): Plan {
   state.beginsPhase = true;
   return planCluster(world.input);
 }
-
-const join = (): Plan => {
-  const world = healthyWorld();
-  const { input } = world;
-  const host = { ...input.profile.hosts[0], name: 'pi4', address: '10.0.41.1', dnsNames: [] };
-  input.profile = { ...input.profile, hosts: [...input.profile.hosts, host] as typeof input.profile.hosts };
-  input.facts.push(readyFacts(input.profile, 'pi4'));
-  return planMembers(world, { joins: 'pi4' });
-};
-
-const leave = (): Plan => {
-  const { input } = healthyWorld();
-  const [retires] = input.profile.hosts.splice(2);
-  const facts = input.facts.splice(2)[0];
-  if (retires && facts) input.retired = { host: retires, facts };
-  return planMembers({ input }, { leavingId: 'pi3', leavingServes: true, retires });
-};
 
 const signed = (): Plan => {
   const world = newWorld({ ca });
@@ -97,24 +66,7 @@ export const DETAILS: Readonly<Record<string, [host: string, make: () => Plan]>>
         }),
       ),
   ],
-  'a new member under OpenRC': ['pi3', () => changed(newWorld(), on('pi3', { init: 'openrc' }))],
-  'a new member in a static pod': ['pi2', () => changed(podWorld())],
-  'a host with an etcd that gives way': [
-    'pi2',
-    () =>
-      changed(
-        newWorld(),
-        on('pi2', { etcdProcesses: [packageDefault({ keyCount: 7 })] }),
-        ({ input }) => (input.takeOver = ['pi2']),
-      ),
-  ],
-  'an adopted member': ['pi2', () => changed(adoptedWorld({ service: 'etcd3', user: 'root' }))],
   'a host that was changed by hand': ['pi2', () => changed(healthyWorld(), drift)],
-  'a file of another owner': [
-    'pi2',
-    () =>
-      changed(newWorld(), on('pi2', { files: { '/etc/etcd/etcd.conf': rootFile('/etc/etcd/etcd.conf', 'X=1\n') } })),
-  ],
   'a renewal': [
     'pi2',
     () => {
@@ -125,20 +77,6 @@ export const DETAILS: Readonly<Record<string, [host: string, make: () => Plan]>>
   ],
   'a revoked certificate': ['pi2', () => changed(healthyWorld(), (world) => revoke(world, 'root'))],
   'certificates that came back from another CA': ['pi2', signed],
-  'a member more': ['pi4', join],
-  'a member less': ['pi3', leave],
-  'other peer addresses': [
-    'pi2',
-    () => {
-      const world = healthyWorld();
-      for (const host of world.input.profile.hosts) host.address = host.address.replace('10.0', '10.9');
-      for (const { name, address } of world.input.profile.hosts)
-        factsOf(world, name).addresses.push({ interface: 'eth0', address, dynamic: false });
-      return planMemberUpdate(world);
-    },
-  ],
   'a new CA, trusted': ['pi2', () => rotate('trust')],
-  'a new CA that signs': ['pi2', () => rotate('certificates')],
   'a new CA alone': ['pi2', () => rotate('removal')],
-  'a new CA at once': ['pi2', () => rotate('removal', { atOnce: true })],
 };

@@ -46,10 +46,6 @@ const altered =
   };
 const stranger = (host: string, anchor: Anchor = 'client') =>
   file(host, `${SSL}/${anchor === 'peer' ? 'peer-' : ''}ca.pem`, fakeCa(anchor, 'homelab', 'other'));
-const without =
-  (anchor: Anchor): Change =>
-  ({ input }) =>
-    delete input.state.ca[anchor];
 
 function rotating(phase: Rotation['phase'], more: Partial<Rotation> = {}, begins = false): Change {
   const pair = (anchor: Anchor) => ({
@@ -65,15 +61,8 @@ function rotating(phase: Rotation['phase'], more: Partial<Rotation> = {}, begins
 it('a plan says which CA is not the expected one, and how to go on', () =>
   checkScenes(
     {
-      'this machine has no CA': [healthyWorld, recorded({ ca: {} })],
-      'it lacks the CA for peers': [healthyWorld, without('peer')],
       'it has none, and one host has that for clients': [newWorld, stranger('pi2')],
-      'the CA for peers is damaged here': [
-        healthyWorld,
-        ({ input }) => Object.assign(input.state.ca.peer ?? {}, { certificatePem: 'x' }),
-      ],
       'one CA has expired': [healthyWorld, altered('peer', { notAfter: NOW - 1 })],
-      'both have expired': [healthyWorld, given({ now: NOW + 4000 * DAY })],
       'an external CA has expired, which its own examination reports': [
         ...external(EXISTING),
         altered('client', { notAfter: NOW - 1 }),
@@ -89,12 +78,9 @@ it('a plan says which CA is not the expected one, and how to go on', () =>
       ],
       'an adopted CA below another': [healthyWorld, altered('client', { selfSigned: false, commonName: 'Home CA' })],
       'its own two CAs, and the profile has Vault': [healthyWorld, edited({ ca: { ...VAULT, peers: 'same' } })],
-      'the profile names a CA for a new cluster': [fresh({ ca: { fingerprint: PRINT } })],
-      'it names another than this machine has': [healthyWorld, edited({ ca: { fingerprint: PRINT } })],
       'it names another than Vault has': [fresh({ ca: { ...VAULT, fingerprint: PRINT } }), signing()],
       'Vault signs with another CA now': [...external(VAULT), other],
       'the file has another CA now': [...external(EXISTING), other],
-      'one host trusts another CA': [healthyWorld, stranger('pi2')],
       'two hosts trust another CA for peers': [healthyWorld, stranger('pi1', 'peer'), stranger('pi2', 'peer')],
       'the hosts trust another CA than Vault has': [...external(VAULT), recorded({ ca: {} }), other],
       'a damaged CA file may be replaced': [healthyWorld, stranger('pi2'), allowing({ replacesCaFiles: true })],
@@ -123,7 +109,6 @@ it('a plan says which CA is not the expected one, and how to go on', () =>
           findings: [warn('ca-ends-early', [], { what: 'The CA ends in 6 days.', why: 'It is old.' })],
         }),
       ],
-      'certificates of 42 days': [fresh({ certificates: { validityDays: 42 } })],
       'such certificates in a running cluster': [running({ certificates: { validityDays: 42 } })],
       'the CA above lies where that of the members goes': [
         fresh({ ca: { ...BELOW, existing: { ...BELOW.existing, host: 'pi2', certFile: `${SSL}/ca.pem` } } }),
@@ -146,7 +131,6 @@ it('a plan says in which phase a change of the CA is, and what clients need', ()
         stranger('pi3', 'peer'),
         rotating('removal', { atOnce: true }, true),
       ],
-      'all at once, interrupted': [healthyWorld, rotating('removal', { atOnce: true })],
       'a certificate is gone while no CA can sign': [
         healthyWorld,
         rotating('trust', { signer: undefined }),

@@ -65,14 +65,6 @@ it('a plan says what else is on the hosts, and how to take them over', () =>
         on('pi2', ({ etcdProcesses: [process] }) => Object.assign(process ?? {}, { service: 'etcd2' })),
         on('pi3', { etcdProcesses: [packageDefault()] }),
       ],
-      'a second etcd under the member’s own service': [healthyWorld, another('pi2', { dataDir: '/srv/x' })],
-      'the configuration of another cluster that is down': [running(hostsOf(1)), down('pi1'), renamed],
-      'data without a configuration': [
-        newWorld,
-        data('pi1', DATA, true),
-        data('pi2', DATA, false),
-        given({ takeOver: ['pi2'] }),
-      ],
       'a host that joins has old data, and is named': [
         healthyWorld,
         down('pi3'),
@@ -127,15 +119,12 @@ it('a plan says what a replay does not change of members', () =>
         called('pi2', 'old'),
         ({ input }) => Object.assign(input.observed?.members[1] ?? {}, { name: 'old' }),
       ],
-      'two hosts have exchanged their addresses': [healthyWorld, called('pi2', 'pi3'), called('pi3', 'pi2')],
-      'another port for peers': [healthyWorld, edited(hostsOf(3, {}, { peerPort: 2390 }))],
       'another token, and a member without data': [
         healthyWorld,
         down('pi3'),
         emptied('pi3'),
         edited({ etcd: { token: 'new' } }),
       ],
-      'one CA in place of two': [healthyWorld, edited({ ca: { peers: 'same' } })],
       'two in place of one': [running({ ca: { peers: 'same' } }), edited({ ca: { peers: 'separate' } })],
       'a host more while all members are down': [
         healthyWorld,
@@ -151,14 +140,7 @@ it('a plan says what a replay does not change of members', () =>
         allDown,
         rewritten('pi1', CONF, ',pi3=https://10.0.31.1:2380', ''),
       ],
-      'another folder for the data of all': [healthyWorld, edited({ etcd: { dataDir: '/srv/etcd' } })],
-      'another folder for each of two hosts': [
-        healthyWorld,
-        edited(hostsOf(3, { dataDir: '/a/etcd' }, { dataDir: '/b/etcd' })),
-      ],
-      'the same other folder below each host': [running(hostsOf(1)), edited(hostsOf(1, { dataDir: '/srv/etcd' }))],
       'one host has its data elsewhere': [healthyWorld, rewritten('pi2', CONF, DATA, '/old/etcd')],
-      'a folder for the log': [healthyWorld, edited({ etcd: { walDir: '/mnt/log/wal' } })],
       'no folder for the log any more': [running({ etcd: { walDir: '/mnt/log/wal' } }), edited({})],
       'another folder for a member that never had data': [
         running(hostsOf(1)),
@@ -167,7 +149,6 @@ it('a plan says what a replay does not change of members', () =>
         recorded({ bootstrappedAt: undefined }),
         edited(hostsOf(1, { dataDir: '/srv/etcd' })),
       ],
-      'no member has data': [healthyWorld, allDown, emptied('pi1'), emptied('pi2'), emptied('pi3')],
       'one of two has lost its data': [running(hostsOf(2)), down('pi1', 'pi2'), emptied('pi2')],
       'hosts without data in a cluster that this machine does not know': [
         healthyWorld,

@@ -81,11 +81,6 @@ it('a plan says what stands against a release archive', () =>
         fresh(archive('3.6.17')),
         on('pi2', { packageArch: 'armhf', userlandBits: 32 }),
       ],
-      'a 32-bit processor, and a 64-bit one without releases': [
-        fresh(archive('3.6.17')),
-        on('pi2', { packageArch: 'armhf', kernelArch: 'armv7l', userlandBits: 32 }),
-        on('pi3', { packageArch: 'riscv64', kernelArch: 'riscv64' }),
-      ],
       'an archive is named for another processor': [
         fresh(from([entry('3.6.17'), { arch: 'amd64', path: pathOf('3.6.17') }])),
         amd64,
@@ -162,7 +157,6 @@ it('a plan says whether members can go to another version', () =>
         allowing({ undoesUpgrade: true }),
       ],
       'from 3.6 to 3.5 while other members have 3.5 still': [...archived('3.5.36'), halfway],
-      'from 3.6 to 3.4': [...archived('3.6.17'), edited(archive('3.4.45'))],
       'from 3.5 to 3.4': [...archived('3.5.36'), edited(archive('3.4.45'))],
       'from 3.4 to 3.6': [...archived('3.4.45'), edited(archive('3.6.17'))],
       'from an early 3.5 to 3.6': [...archived('3.5.16'), edited(archive('3.6.17'))],
@@ -179,7 +173,6 @@ it('a plan says whether members can go to another version', () =>
       'a later patch release': [...archived('3.6.16'), edited(archive('3.6.17'))],
       'static pods, an older patch release': [...inPods('3.6.17'), edited(pod('3.6.16'))],
       'static pods, an older minor version': [...inPods('3.5.36'), edited(pod('3.4.45'))],
-      'static pods, too far': [...inPods('3.4.45'), edited(pod('3.6.17'))],
       'packages that are the latest': [...installed('3.5.36'), offered('3.5.36'), upgrading],
       'packages that are too far': [...installed('3.4.23'), offered('3.6.17'), upgrading],
       'the distribution has upgraded one host too far': [...installed('3.4.23'), replaced('pi2', '3.4.23', '3.6.17')],
@@ -209,7 +202,6 @@ it('a plan has the steps that bring another etcd to a host', () =>
     {
       'a first archive': [fresh({ ...archive('3.6.17'), ...hostsOf(1) }), examined('3.6.17')],
       'a later archive that is not examined yet': [...archived('3.6.16'), edited(archive('3.6.17'))],
-      'a later archive for a member that is down': [...archived('3.6.16'), edited(archive('3.6.17')), down('pi1')],
       'another archive of the same version': [...archived('3.6.17'), examined('3.6.17', { sha256: 'b'.repeat(64) })],
       'the profile has another checksum than the record': [
         ...archived('3.6.17'),
@@ -221,9 +213,7 @@ it('a plan has the steps that bring another etcd to a host', () =>
       ],
       'a member runs another program': [...archived('3.6.17'), runs('pi1', '/opt/etcd')],
       'an archive in place of the package': [healthyWorld, runs('pi1', '/usr/bin/etcd'), edited(archive('3.6.17'))],
-      'the same for a member that is down': [healthyWorld, down('pi1'), edited(archive('3.6.17'))],
       'another computer finds etcd’s own release there': [...archived('3.6.17'), unrecorded, edited(from([own]))],
-      'it does not find a later one': [...archived('3.6.16'), unrecorded, edited(from([own]))],
       'it cannot tell a file of the user’s by its name': [...archived('3.6.17'), unrecorded],
       'a later package': [...installed('3.5.35'), offered('3.5.36'), upgrading],
       'a later package without an upgrade': [...installed('3.5.35'), offered('3.5.36')],

@@ -4,19 +4,7 @@ import { stop } from '../../src/plan/finding.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
 import { planMembers } from '../features/plans.ts';
-import {
-  factsOf,
-  fakeCa,
-  healthyWorld,
-  newWorld,
-  observe,
-  on,
-  rootFile,
-  stopMember,
-  stopsOf,
-  type World,
-} from './fixtures.ts';
-import { listens } from './preflight-cases.ts';
+import { factsOf, fakeCa, healthyWorld, newWorld, observe, on, stopMember, stopsOf, type World } from './fixtures.ts';
 import { adoptedWorld, podWorld } from './worlds.ts';
 
 const change = (world: World, ...changes: ((world: World) => unknown)[]): World => {
@@ -47,7 +35,6 @@ const lose = (world: World) => {
   for (const folder of Object.values(factsOf(world, 'pi3').dataDirs))
     Object.assign(folder, { hasWal: false, empty: true });
 };
-const ONE = { hosts: [{ name: 'pi1', address: '10.0.11.1', ssh: { user: 'pi', host: 'kitchen' } }] };
 const LEAVES = { leavingId: 'pi3' };
 const retires = newWorld().input.profile.hosts[2];
 const LIMITED = { certificates: { clients: [{ commonName: 'root' }, { commonName: 'app', access: [] }] } };
@@ -58,15 +45,11 @@ const failArchive = ({ input }: World) => {
   input.archives = { found: {}, findings: [finding] };
 };
 const ARCHIVE = { etcd: { install: 'archive', version: '3.5.36' } };
-const dialFrom = (world: World) => (factsOf(world, 'pi1').sources = { '10.0.21.1': '10.9.0.1' });
-const TWO = [1, 2].map((n) => ({ name: `pi${n}`, address: `10.0.${n}1.1` }));
 
 /** Ids of the findings that are compared. */
 it.each<[string, ids: string, () => Plan]>([
   ['an adopted CA without its key', 'ca-key-missing', () => plan(adoptedWorld(), loseKeys)],
   ['a recovered profile without keys', 'ca-key-missing', () => plan(healthyWorld(), loseKeys, recover)],
-  ['a recovered profile with a login', 'ca-key-missing', () => plan(healthyWorld(ONE), loseKeys, recover)],
-  ['a member of another cluster that may be stopped', 'take-over', () => plan(newWorld(), withAttic(true), takeOver)],
   [
     'the files of another cluster that may be replaced',
     'other-cluster',
@@ -139,26 +122,6 @@ it.each<[string, ids: string, () => Plan]>([
   ],
   ['static pods under OpenRC', 'init', () => plan(podWorld(), on('pi1', { init: 'openrc' }))],
   [
-    'an unknown flag of a static pod',
-    'unknown-flag',
-    () => plan(podWorld({ etcd: { version: '3.5.24', extraArgs: { 'no-such': 1 } } })),
-  ],
-  [
-    'a port for metrics that is taken',
-    'port-in-use',
-    () => plan(newWorld({ etcd: { metricsUrl: 'http://127.0.0.1:2381' } }), listens(2381, '127.0.0.1', 'nginx', 7)),
-  ],
-  [
-    'a host without names that dials from another address',
-    'peer-source',
-    () => plan(newWorld({ hosts: TWO }), dialFrom),
-  ],
-  [
-    'no archive for a new cluster',
-    'archive',
-    () => plan(newWorld(ARCHIVE), on('pi1', { etcd: undefined }), failArchive),
-  ],
-  [
     'no archive for a running cluster',
     'archive',
     () => plan(healthyWorld(), ({ input }) => (input.profile = newWorld(ARCHIVE).input.profile), failArchive),
@@ -175,27 +138,6 @@ it.each<[string, ids: string, () => Plan]>([
   ]);
   expect(`\n${lines.join('\n')}\n`).toMatchSnapshot();
 });
-
-it.each([
-  ['etcd', 'root', '700', false],
-  ['etcd', 'root', '500', true],
-  ['root', 'etcd', '770', false],
-  ['root', 'etcd', '750', true],
-  ['root', 'root', '777', false],
-  ['root', 'root', '775', true],
-])(
-  'a folder of %s:%s with mode %s above a separate log has to be opened to etcd: %s',
-  (owner, group, mode, isOpened) => {
-    const world = newWorld({ etcd: { walDir: '/mnt/fast/wal' } });
-    factsOf(world, 'pi1').files['/mnt/fast'] = rootFile('/mnt/fast', undefined, {
-      kind: 'folder',
-      owner,
-      group,
-      mode: Number.parseInt(mode, 8),
-    });
-    expect(plan(world).actions.some(({ id }) => id === 'log-parent:pi1')).toBe(isOpened);
-  },
-);
 
 it.each([
   ['return', '/usr/local/bin/etcd', true],

@@ -7,7 +7,6 @@ import type { PlanInput } from '../../src/plan/input.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Action, Plan } from '../../src/plan/types.ts';
 import { profileOf } from '../etcd/fixtures.ts';
-import { Paragraphs } from './compare.ts';
 import { brief, carryOut, healthyWorld, newWorld, observe, on, rootFile, stopMember, type World } from './fixtures.ts';
 import { podWorld, runPods } from './worlds.ts';
 
@@ -90,6 +89,21 @@ export function build([make, ...changes]: Scenes[string]): World {
   const world = make();
   for (const change of changes) change(world);
   return world;
+}
+
+/** Longer paragraphs that an earlier text has are there with their first line and the title of that text. */
+class Paragraphs {
+  readonly #titles = new Map<string, string>();
+
+  shorten(title: string, text: string): string {
+    const paragraphs = text.split('\n\n').map((paragraph) => {
+      const [first = '', ...more] = paragraph.split('\n');
+      const known = this.#titles.get(paragraph);
+      if (known === undefined) this.#titles.set(paragraph, title);
+      return known === undefined || more.length === 0 ? paragraph : `${first} (as with ${known})`;
+    });
+    return paragraphs.join('\n\n');
+  }
 }
 
 /** A finding, a step or a long line is written in full only the first time. */

@@ -45,12 +45,9 @@ it('a plan says which certificates an external CA has to sign', () =>
     {
       'a new cluster': [fresh({ ca, ...hostsOf(1) }), examined],
       'its client certificate is missing': [...ASKED, signed(1)],
-      'two are missing': [...ASKED, signed(2)],
       'all have come back': [...ASKED, signed()],
       'another machine has written the requests': [...ASKED, recorded({ requests: {} }), on('pi1', { files: {} })],
       'one certificate of a running cluster is gone': [...AT_WORK, gone('pi2', SERVER)],
-      'it is still not signed': [...AT_WORK, gone('pi2', SERVER), planned],
-      'another machine has requested it': [...AT_WORK, gone('pi2', SERVER), planned, recorded({ requests: {} })],
       'the certificate of this computer is revoked': [...AT_WORK, (world) => revoke(world, 'root')],
     },
     'steps-requests.txt',

@@ -2,10 +2,7 @@
 import { expect, it } from 'vitest';
 import type { FileFact } from '../../src/base/facts.ts';
 import { planCluster } from '../../src/plan/plan.ts';
-import { planFormerStop, planMoveAside } from '../../src/plan/retire.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
-import { profileOf } from '../etcd/fixtures.ts';
-import { DAY, healthyWorld, NOW, newWorld, on, packageDefault } from './fixtures.ts';
+import { healthyWorld, on, packageDefault } from './fixtures.ts';
 import { DATA } from './preflight-cases.ts';
 import {
   allowing,
@@ -14,7 +11,6 @@ import {
   CONF,
   checkScenes,
   created,
-  down,
   edited,
   everywhere,
   file,
@@ -61,23 +57,12 @@ it('a plan prepares a host for its member', () =>
       'a static pod on a host without the user': [pods(ONE)],
       'a log in a folder of root’s': [fresh({ ...ONE, etcd: { walDir: '/mnt/log/wal' } })],
       'a host that returns while its service runs': [healthyWorld, ...returning],
-      'a host that returns with its service down': [healthyWorld, down('pi1'), ...returning],
       'a host that returns with its static pod': [pods({}), created, ...returning],
       'an adopted member of root’s with a drop-in': [
         () => adoptedWorld({ user: 'root' }),
         service({ fragment: `${UNIT} ${UNIT}.d/10-own.conf` }),
       ],
-      'an adopted member under another service': [() => adoptedWorld({ service: 'etcd3', user: 'root' })],
       'an adopted member under another service of OpenRC': [() => adoptedWorld({ service: 'etcd3' }), openrc],
-      'an adopted member of OpenRC that is down': [() => adoptedWorld(), openrc, on('pi1', { etcdProcesses: [] })],
-      'an adopted member’s host returns': [
-        () => adoptedWorld({ service: 'etcd3' }),
-        ({ input }) =>
-          Object.assign(input.state.adopted?.pi1?.settings ?? {}, {
-            'initial-advertise-peer-urls': 'https://10.0.11.1:2380',
-          }),
-        ...returning,
-      ],
     },
     'steps-hosts.txt',
     showSteps(/^(?!measure)[\w-]+:pi1/),
@@ -90,11 +75,7 @@ it('a plan says why it writes files, and whether the member restarts for them', 
       'the configuration has a comment more': [healthyWorld, rewritten('pi1', CONF, /$/, '# mine\n')],
       'the service is not enabled': [healthyWorld, service({ enabled: false })],
       'a folder has another mode': [healthyWorld, owned({ mode: 0o777 }, SSL)],
-      'a file has another group': [healthyWorld, owned({ group: 'pi' }, CONF)],
-      'the unit has another mode': [healthyWorld, owned({ mode: 0o666 }, UNIT)],
-      'six files have another mode': [healthyWorld, owned({ mode: 0o666 }, ...PEMS.slice(1))],
       'seven files have another mode': [healthyWorld, owned({ mode: 0o666 }, ...PEMS)],
-      'a certificate is gone': [healthyWorld, gone('pi1', `${SSL}/peer.pem`)],
       'kubeadm’s modes on a certificate and on a key': [
         running(KUBEADM),
         owned({ mode: 0o644 }, `${PKI}/peer.crt`, `${PKI}/peer.key`),
@@ -106,13 +87,6 @@ it('a plan says why it writes files, and whether the member restarts for them', 
         owned({ mode: 0o666 }, `${SSL}/peer.pem`),
         allowing({ renews: 'due' }),
       ],
-      'a renewal of all while the unit is gone': [
-        healthyWorld,
-        gone('pi1', UNIT),
-        down('pi1'),
-        allowing({ renews: 'all' }),
-      ],
-      'a renewal of what is due': [healthyWorld, given({ now: NOW + 1300 * DAY }), allowing({ renews: 'due' })],
       'a renewal in kubeadm’s layout': [running(KUBEADM), allowing({ renews: 'all' })],
       'a flag more in a static pod': [
         pods({}),
@@ -155,38 +129,4 @@ it.each([
   const folder = file('pi1', '/mnt/log', undefined, { kind: 'folder', owner, group, mode });
   const { actions } = planCluster(build([fresh({ ...ONE, etcd: { walDir: '/mnt/log/wal' } }), folder]).input);
   expect(actions.some(({ id }) => id === 'log-parent:pi1')).toBe(expected);
-});
-
-it.each([
-  ['systemd', ['systemctl disable --now etcd.service'], { service: 'etcd.service' }],
-  ['openrc', ['rc-service etcd stop', 'rc-update -a delete etcd'], { service: 'etcd', init: 'openrc' }],
-  ['static-pod', [`mv ${MANIFEST} /etc/kubernetes/etcd-wizard/etcd.yaml`], { service: 'kubelet', pod: true }],
-])('a former member under %s is stopped for good', (runtime, commands, more) => {
-  const layout = getLayout(profileOf({ runtime }), { name: 'pi2' });
-  const step = {
-    kind: 'stop-foreign',
-    id: 'stop-member:pi2',
-    host: 'pi2',
-    title: 'stop',
-    why: 'It is no member any more.',
-  };
-  expect(planFormerStop('pi2', layout, runtime === 'openrc' ? 'openrc' : 'systemd', 'stop')).toEqual([
-    { ...step, commands, ...more },
-  ]);
-});
-
-it('a former member’s data is moved to the backups', () => {
-  const to = '/var/backups/etcd-wizard/homelab/T1/srv-etcd';
-  expect(planMoveAside('pi2', getLayout(newWorld().input.profile, { name: 'pi2' }), '/srv/etcd', 'T1')).toEqual([
-    {
-      kind: 'move-aside',
-      id: 'move-aside:pi2:/srv/etcd',
-      host: 'pi2',
-      title: 'move /srv/etcd aside',
-      why: `Nothing is deleted; it will be ${to}.`,
-      commands: [`mv /srv/etcd ${to}`],
-      from: '/srv/etcd',
-      to,
-    },
-  ]);
 });

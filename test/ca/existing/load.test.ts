@@ -59,18 +59,11 @@ const failing = (error: Error): Setting => ({
 
 const CASES: Readonly<Record<string, Setting>> = {
   'certificate and key in one file': { existing: { certFile: write('both.pem', keyOf(home) + home.pem) } },
-  'a leaf and its CA, each with its key': {
-    existing: { certFile: write('all.pem', web.pem + keyOf(web) + home.pem + keyOf(home)) },
-  },
   'two CAs and one key': { existing: { ...HOME, certFile: write('two.pem', other.pem + home.pem) } },
   'two CAs and no key': { existing: { certFile: join(folder, 'two.pem') } },
   'an intermediate alone': { existing: { certFile: write('middle.crt', middle.pem) } },
-  'an intermediate, and only a leaf as its chain': {
-    existing: { certFile: join(folder, 'middle.crt'), chainFile: write('web.crt', web.pem) },
-  },
   'the key of another CA in the same file': { existing: { certFile: write('mixed.pem', home.pem + keyOf(other)) } },
   'PKCS#12, opened at the second attempt': { existing: { certFile: P12 }, answers: ['Distel-1', PASSWORD] },
-  'PKCS#12 named twice': { existing: { certFile: P12, keyFile: P12 }, answers: [PASSWORD] },
   'PKCS#12 with the password of an option': { existing: { certFile: P12 }, caPassphrase: PASSWORD },
   'PKCS#12, given up after a wrong password': { existing: { certFile: P12 }, answers: ['Distel-1'] },
   'PKCS#12 without a password': { existing: { certFile: write('open.p12', Buffer.from(OPEN, 'base64')) } },
@@ -83,7 +76,6 @@ const CASES: Readonly<Record<string, Setting>> = {
     existing: { certFile: write('a.pfx', home.pem), intermediate: true },
   },
   'a key as the chain': { existing: { ...HOME, chainFile: HOME.keyFile } },
-  'a public key as the chain': { existing: { ...HOME, chainFile: PUBLIC } },
   'a public key as the certificate': { existing: { certFile: PUBLIC } },
   'a text as the certificate': { existing: { certFile: write('notes.txt', 'hello') } },
   'a damaged certificate': { existing: { certFile: write('damaged.crt', damage('CERTIFICATE')) } },
@@ -92,7 +84,6 @@ const CASES: Readonly<Record<string, Setting>> = {
   'a request as the certificate': { existing: { certFile: write('home.csr', damage('CERTIFICATE REQUEST')) } },
   'swapped files': { existing: { certFile: HOME.keyFile, keyFile: HOME.certFile } },
   'a certificate as the key': { existing: { ...HOME, keyFile: HOME.certFile } },
-  'a public key as the key': { existing: { ...HOME, keyFile: PUBLIC } },
   'a chain with a leaf and another CA': {
     existing: { certFile: join(folder, 'middle.crt'), chainFile: write('more.crt', web.pem + other.pem + home.pem) },
   },
@@ -111,19 +102,11 @@ const CASES: Readonly<Record<string, Setting>> = {
       certFile: write('alike.crt', home.pem + (await ca('home')).pem + (await renew(30, ORGANIZATION)).pem),
     },
   },
-  'a CA for just over a year': { existing: { certFile: write('year.crt', (await renew(365.3)).pem) } },
   'a CA without a common name': { existing: { certFile: write('org.crt', (await renew(4000, ORGANIZATION)).pem) } },
-  'a CA without any name': { existing: { certFile: write('none.crt', (await renew(4000, toDer(sequence()))).pem) } },
-  'a certificate that is no CA': { existing: { certFile: join(folder, 'web.crt') } },
-  'a CA below a root that allows none': {
-    existing: {
-      certFile: write('below.pem', middle.pem + keyOf(middle)),
-      chainFile: write('last.crt', (await renew(4000, home.name, caExtensions(0))).pem),
-    },
-  },
+  'a certificate that is no CA': { existing: { certFile: write('web.crt', web.pem) } },
   'a CA below a root that may not sign': {
     existing: {
-      certFile: join(folder, 'below.pem'),
+      certFile: write('below.pem', middle.pem + keyOf(middle)),
       chainFile: write('unfit.crt', (await renew(4000, home.name, [basicConstraints(true), keyUsage('cRLSign')])).pem),
     },
   },

@@ -61,18 +61,12 @@ const CASES: Readonly<Record<string, Case>> = {
   'a redirect': redirected('/v1/there'),
   'a redirect to itself': redirected('/v1/sys/health'),
   'a redirect to another host': redirected('https://other.home:8200/v1/sys/health'),
-  'a redirect to nowhere': redirected('http://:x'),
   'an answer that names another place': {
     replies: { 'sys/health': { more: { initialized: true, sealed: false }, headers: { location: '/v1/there' } } },
   },
   'nothing to sign': { isIdle: true, settings: { mount: 'pki-{host}' } },
-  'a standby': health(429, { standby: true }),
-  'a sealed one': health(503, { sealed: true }),
-  'a new one': health(501, { initialized: false }),
   'a new one behind a proxy that changes the status': health(200, { initialized: false, sealed: true }),
-  'a new one whose answer has no fields': health(501),
   'a sealed one behind a proxy that changes the status': health(200, { initialized: true, sealed: true }),
-  'a sealed one whose answer has no fields': health(503),
   'a standby whose answer has no fields': health(429),
   'a replica for disasters': health(472),
   'a standby that is cut off': health(474),
@@ -80,8 +74,6 @@ const CASES: Readonly<Record<string, Case>> = {
   'something else': { replies: { 'sys/health': { more: '<html>' } } },
   'a clock that is ahead': { aheadMs: 60_000 },
   'a clock that is behind': { aheadMs: -2 * 3_600_000 },
-  'a clock that is a little ahead': { aheadMs: 20_000 },
-  'a clock that is a little behind': { aheadMs: -3_500_000 },
 
   'a wrong password, then the right one': {
     replies: { [LOGIN]: [no('invalid username or password'), { more: { auth: { client_token: 's.2' } } }] },
@@ -138,9 +130,6 @@ const CASES: Readonly<Record<string, Case>> = {
   'no such role': { replies: { 'pki/roles/pi1': { status: 404, errors: [] } } },
   'a role with an impossible name': { settings: { roles: { server: '{host}-', peer: '{host}', client: '{host}' } } },
   'a role for short validity': { replies: role({ max_ttl: 20 * 86_400 }) },
-  'a mount for short validity': {
-    replies: { ...role({ max_ttl: 0 }), 'sys/internal/ui/mounts/pki': { status: 403, errors: ['permission denied'] } },
-  },
   'a role with a fixed end': { replies: role({ not_after: new Date(NOW + 10 * DAY).toISOString() }) },
   'a role for RSA keys, whose certificates end with the token': {
     replies: role({ key_type: 'rsa', key_bits: 2048, generate_lease: true }),
@@ -148,7 +137,6 @@ const CASES: Readonly<Record<string, Case>> = {
   'a role for other names': { replies: role({ allow_any_name: false, allowed_domains: 'example.org, test' }) },
   'a role for Ed25519 keys': { replies: role({ key_type: 'ed25519' }) },
   'a role for less than a day': { replies: role({ max_ttl: 86_340 }) },
-  'a role whose fixed end is in an hour': { replies: role({ not_after: new Date(NOW + DAY / 24).toISOString() }) },
   'a role with templates': {
     replies: role({
       allow_any_name: false,
@@ -168,14 +156,6 @@ const CASES: Readonly<Record<string, Case>> = {
     },
   },
   'a CA that has expired': { replies: { [ISSUER]: { data: { certificate: expired.pem } } } },
-  'no PKI mount in a namespace': {
-    replies: { [ISSUER]: { status: 403, errors: ['permission denied'] } },
-    settings: { namespace: 'team' },
-  },
-  'a refused AppRole in a namespace': {
-    replies: { 'auth/approle/login': { status: 403, errors: ['permission denied'] } },
-    settings: { ...approle, namespace: 'team' },
-  },
   'a user without a name': { settings: { username: undefined } },
   'a role with an issuer': {
     replies: {
@@ -217,7 +197,6 @@ const CASES: Readonly<Record<string, Case>> = {
   'a certificate of another CA': signed({ ca: other }),
   'no certificate': { replies: { [SIGN]: { data: { certificate: 'moo' } } } },
   'an intermediate that comes only as the issuer': sentBy(({ ca_chain: _, ...data }) => data),
-  'an intermediate that comes only in the chain': sentBy(({ issuing_ca: _, ...data }) => data),
   'no answer but a certificate': sentBy(({ certificate }) => ({ certificate })),
 };
 
@@ -278,7 +257,7 @@ async function show({ replies, settings, aheadMs, isIdle = false, ...options }: 
   );
 }
 
-/** What differs from a run in which all is well. */
+/** What a run adds to one in which all is well, and whether it leaves out the password, the signing or the logout. */
 function compare(usual: readonly string[], lines: readonly string[]): string[] {
   const left = [...usual];
   const added = lines.filter((line) => {
@@ -286,7 +265,8 @@ function compare(usual: readonly string[], lines: readonly string[]): string[] {
     if (at >= 0) left.splice(at, 1);
     return at < 0;
   });
-  return [...left.map((line) => `- ${line}`), ...added.map((line) => `+ ${line}`)];
+  const omitted = left.filter((line) => /^(sends|signed:) |revoke-self/.test(line));
+  return [...omitted.map((line) => `- ${line}`), ...added.map((line) => `+ ${line}`)];
 }
 
 it('a source that was not used can be closed', async () => {

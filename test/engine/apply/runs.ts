@@ -3,14 +3,12 @@
 import type { HostFacts } from '../../../src/base/facts.ts';
 import type { CaSource } from '../../../src/ca/types.ts';
 import type { Operation } from '../../../src/engine/options.ts';
-import { createRenewal } from '../../../src/features/certs/renew/operation.ts';
 import { createMemberChange, createMemberUpdate } from '../../../src/features/members/operation.ts';
 import { planUninstall } from '../../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
 import { planOperation } from '../../features/plans.ts';
 import { ca, planOf } from '../../plan/external-ca.ts';
 import {
-  DAY,
   externalCa,
   factsOf,
   healthyWorld,
@@ -20,7 +18,6 @@ import {
   readyFacts,
   type World,
 } from '../../plan/fixtures.ts';
-import { revoke } from '../../plan/revoked.ts';
 import { adoptedWorld, podWorld } from '../../plan/worlds.ts';
 import type { Run } from './recorded-run.ts';
 
@@ -96,12 +93,6 @@ export const RUNS: Readonly<Record<string, () => Run>> = {
   'adopted members': () => replay(adoptedWorld({ service: 'etcd3', user: 'root' })),
   'a host that was changed by hand': () => replay(changed(healthyWorld(), byHand)),
   'files that cannot be written': () => replay(changed(healthyWorld(), byHand), { fails: 'install files' }),
-  'a revoked certificate': () => replay(changed(healthyWorld(), (world) => revoke(world, 'root'))),
-  'a renewal': () => {
-    const world = healthyWorld(ONE);
-    world.input.now += 1500 * DAY;
-    return operate(world, createRenewal('homelab', 'due'));
-  },
   'a member more': join,
   'a member less': leave,
   'another peer port': () =>

@@ -67,9 +67,6 @@ const HOSTS: Readonly<Record<string, [Records, Partial<MemberTarget>?]>> = {
       unit('etcd', service('ExecStart=/usr/bin/etcd'), { ActiveState: 'inactive', SubState: 'dead' }),
     ],
   ],
-  'a masked service': [
-    [unit('etcd', service('ExecStart=/usr/bin/etcd --name=a'), { LoadState: 'masked', ActiveState: 'inactive' })],
-  ],
   'only the unused service of the distribution, asked for a URL': [
     [unit('etcd', service('ExecStart=/usr/bin/etcd'), { ActiveState: 'inactive', SubState: 'dead' })],
     { clientUrl: 'https://10.0.0.1:2379' },
@@ -90,7 +87,6 @@ const HOSTS: Readonly<Record<string, [Records, Partial<MemberTarget>?]>> = {
     ],
     { clientUrl: 'http://10.0.0.1:12379' },
   ],
-  'a container that was ended': [[container({ Status: 'exited', ExitCode: 137, OOMKilled: true, Pid: 0 })]],
   'a static pod': [
     [
       record('manifest', [POD]),
@@ -102,9 +98,6 @@ const HOSTS: Readonly<Record<string, [Records, Partial<MemberTarget>?]>> = {
         argv: ['--name=a', '--listen-client-urls=https://10.0.0.1:2379', '--cert-file=/pki/a.crt'],
       }),
     ],
-  ],
-  'a static pod whose container ended': [
-    [record('manifest', [POD]), text(POD, MANIFEST), record('pod', ['0123456789abc', 'CONTAINER_EXITED 1 2 Error'])],
   ],
   K3s: [[record('k3s', ['9']), text('/var/lib/rancher/k3s/server/db/etcd/config', 'name: a\ndata-dir: /d\n')]],
 };

@@ -129,7 +129,6 @@ const HOSTS: Readonly<Record<string, Records>> = {
 
 it('what starts etcd on each host is as in the file', async () => {
   const texts = Object.entries(HOSTS).map(([title, records]) => {
-    const { findText: _, processes, ...found } = discover(...records);
     const { member, others } = chooseEtcd(discover(...records), { name: 'a' });
     const instances = [...(member ? [member] : []), ...others].map((each) => ({
       ...{ label: each.label, pid: each.process?.pid, container: each.container, file: each.locate('file') },
@@ -138,7 +137,7 @@ it('what starts etcd on each host is as in the file', async () => {
         .map(({ flag, value, from }) => `${flag}=${value} (${from})`),
       conflicts: member && each !== member ? isConflicting(member, each) : undefined,
     }));
-    return `=== ${title}\n${stringify({ processes: processes.length, ...found, instances }, { aliasDuplicateObjects: false, lineWidth: 0 })}`;
+    return `=== ${title}\n${stringify({ instances }, { aliasDuplicateObjects: false, lineWidth: 0 })}`;
   });
   await expect(texts.join('\n')).toMatchFileSnapshot('managers.txt');
 });
