@@ -81,6 +81,7 @@ const PURE = [
   'src/base/program-name.ts',
   'src/base/quote.ts',
   'src/base/step-name.ts',
+  'src/base/time.ts',
   'src/base/unique.ts',
   ...['evaluate', 'format', 'login-steps', 'parts', 'plan', 'policy', 'types'].map(
     (part) => `src/ca/vault/prepare/${part}.ts`,

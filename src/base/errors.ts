@@ -60,9 +60,9 @@ export interface ErrorDetails {
   /** The cause, in one or a few sentences. */
   why?: string;
   /** What to do next, a line each; commands stand on a line of their own. */
-  next?: string[];
+  next?: readonly string[];
   /** Lines of evidence (log tails); raw, cleaned when shown. */
-  evidence?: string[];
+  evidence?: readonly string[];
   /** Something had been changed before the failure. Default: true for `partly-applied` alone. */
   partial?: boolean;
   cause?: unknown;
@@ -112,12 +112,21 @@ export class WizardError extends Error {
   }
 }
 
+export const createInterruptedError = (details?: ErrorDetails): WizardError =>
+  new WizardError('interrupted', 'Interrupted.', details);
+
+/** The `code` of anything thrown, such as ENOENT; '' if it has none. */
+export function getErrorCode(error: unknown): string {
+  const code = (error as { code?: unknown } | null | undefined)?.code;
+  return typeof code === 'string' ? code : '';
+}
+
 /** Wraps anything thrown. What is no WizardError is reported as a bug of etcd-wizard. */
 export function asWizardError(thrown: unknown): WizardError {
   if (thrown instanceof WizardError) return thrown;
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
   // The reason of an aborted signal. Signals that time out have a TimeoutError.
-  if (error.name === 'AbortError') return new WizardError('interrupted', 'Interrupted.', { cause: error });
+  if (error.name === 'AbortError') return createInterruptedError({ cause: error });
   return new WizardError('bug', t`Something unexpected went wrong: ${error.message}`, {
     why: t`This is a defect of etcd-wizard, not of your hosts.`,
     next: [t`Run it again with --verbose and report what it prints.`],
@@ -128,7 +137,6 @@ export function asWizardError(thrown: unknown): WizardError {
 /** Makes sure that the failure of work that has begun names the command that continues it. */
 export function withResumeCommand(thrown: unknown, command: string): unknown {
   if (!(thrown instanceof WizardError) || thrown.next.includes(nameProgram(command))) return thrown;
-  const { code, message, host, step, why, next, evidence, partial } = thrown;
-  const details = { host, step, why, evidence: [...evidence], partial, cause: thrown };
-  return new WizardError(code, message, { ...details, next: [...next, t`Then run this again:`, command] });
+  const next = [...thrown.next, t`Then run this again:`, command];
+  return new WizardError(thrown.code, thrown.message, { ...thrown, next, cause: thrown });
 }

@@ -1,6 +1,6 @@
 /** Work on several hosts at once, and interruptible pauses. */
 
-import { WizardError } from './errors.ts';
+import { createInterruptedError, WizardError } from './errors.ts';
 import { t } from './language.ts';
 
 /**
@@ -35,7 +35,7 @@ export async function forEachHost<T>(items: readonly T[], work: (item: T) => Pro
       host: first.host,
       step: first.step,
       why: first.why,
-      next: [...first.next],
+      next: first.next,
       evidence: [...first.evidence, ...others],
       cause: first,
     });
@@ -48,7 +48,7 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const interrupted = () => {
       clearTimeout(timer);
-      reject(new WizardError('interrupted', 'Interrupted.'));
+      reject(createInterruptedError());
     };
     const timer = setTimeout(() => {
       signal?.removeEventListener('abort', interrupted);
@@ -73,4 +73,16 @@ export async function unlessAborted<T>(work: Promise<T>, signal?: AbortSignal): 
   } finally {
     signal.removeEventListener('abort', abort);
   }
+}
+
+export type Queue = <T>(task: () => Promise<T>) => Promise<T>;
+
+/** Runs tasks one at a time, in the order of the calls. A failure does not stop later tasks. */
+export function createQueue(): Queue {
+  let last: Promise<unknown> = Promise.resolve();
+  return (task) => {
+    const result = last.then(task);
+    last = result.catch(() => undefined);
+    return result;
+  };
 }

@@ -1,2 +1,11 @@
 /** Keeps the first of equal values, in order. */
 export const unique = <T>(values: readonly T[]): T[] => [...new Set(values)];
+
+/** Keeps the first item of each key, in order. */
+export function uniqueBy<T>(items: readonly T[], getKey: (item: T) => unknown): T[] {
+  const keys = new Set<unknown>();
+  return items.filter((item) => {
+    const key = getKey(item);
+    return !keys.has(key) && keys.add(key);
+  });
+}

@@ -4,14 +4,16 @@ import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
+import { getErrorCode } from '../base/errors.ts';
 import { keepResults } from '../base/keep-results.ts';
 import { t } from '../base/language.ts';
 import { unlessAborted } from '../base/parallel.ts';
 import { dialDirectly } from '../hosts/dial.ts';
 import { DialError } from '../hosts/transport.ts';
+import { stripBrackets } from '../pki/hostname.ts';
 import { toPem } from '../pki/pem.ts';
 import type { TlsCredentials } from '../pki/types.ts';
-import { codeOf, credentialsFailure, EndpointError, tcpFailure, tlsFailure, verdictFailure } from './failure.ts';
+import { credentialsFailure, EndpointError, tcpFailure, tlsFailure, verdictFailure } from './failure.ts';
 import { checkIdentity } from './identity.ts';
 
 /** A dial that runs elsewhere, such as a direct-tcpip channel of a host's SSH connection. @throws DialError */
@@ -35,8 +37,8 @@ export interface Address {
 
 /** @throws EndpointError for a URL that is no http(s) URL with a host */
 export function parseAddress(url: string): Address {
-  const parsed = URL.canParse(url) ? new URL(url) : undefined;
-  if (parsed === undefined || parsed.hostname === '' || !/^https?:$/.test(parsed.protocol)) {
+  const parsed = URL.parse(url);
+  if (parsed === null || parsed.hostname === '' || !/^https?:$/.test(parsed.protocol)) {
     throw new EndpointError(
       'dns',
       'unresolved',
@@ -44,7 +46,7 @@ export function parseAddress(url: string): Address {
     );
   }
   const secure = parsed.protocol === 'https:';
-  return { host: parsed.hostname.replace(/^\[|\]$/g, ''), port: Number(parsed.port) || (secure ? 443 : 80), secure };
+  return { host: stripBrackets(parsed.hostname), port: Number(parsed.port) || (secure ? 443 : 80), secure };
 }
 
 /** @throws EndpointError `credentials` */
@@ -149,7 +151,9 @@ function verifyServer(socket: TLSSocket, chain: readonly string[], host: string)
   if (leaf === undefined) return verdictFailure('NO_CERTIFICATE');
   // Typed as an Error, but Node stores the code.
   if (!socket.authorized)
-    return verdictFailure(String(codeOf(socket.authorizationError) || socket.authorizationError || 'UNSPECIFIED'));
+    return verdictFailure(
+      String(getErrorCode(socket.authorizationError) || socket.authorizationError || 'UNSPECIFIED'),
+    );
   return checkIdentity(new X509Certificate(leaf), host);
 }
 
@@ -215,7 +219,7 @@ export async function requireAnswer(
     if (said.length > 0) return;
     const error = secured.ending ?? { code: ended === 'silent' ? 'ETIMEDOUT' : 'ECONNRESET' };
     // A reset may have swallowed the alert that says why.
-    if (isRepeated || codeOf(error) !== 'ECONNRESET')
+    if (isRepeated || getErrorCode(error) !== 'ECONNRESET')
       throw tlsFailure(error, { host, clientCertificate, finished: true });
   }
 }

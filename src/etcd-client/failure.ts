@@ -4,6 +4,7 @@
  */
 
 import { cleanLine } from '../base/clean.ts';
+import { getErrorCode } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { toDialError } from '../hosts/dial.ts';
 import type { DialError } from '../hosts/transport.ts';
@@ -64,10 +65,9 @@ export class EndpointError extends Error {
   }
 }
 
-/** `code` of anything thrown; '' when it has none. */
-export function codeOf(error: unknown): string {
-  const code = (error as { code?: unknown } | null | undefined)?.code;
-  return typeof code === 'string' ? code : '';
+/** For `catch`: an endpoint's failure becomes undefined. @throws any other error */
+export function ignoreEndpointError(thrown: unknown): undefined {
+  if (!(thrown instanceof EndpointError)) throw thrown;
 }
 
 const messageOf = (error: unknown): string =>
@@ -96,7 +96,7 @@ export function tcpFailure(error: unknown, host: string, port: number): Endpoint
 
 /** Files of our own that cannot make a TLS context; nothing reached the server. */
 export function credentialsFailure(error: unknown): EndpointError {
-  const code = codeOf(error);
+  const code = getErrorCode(error);
   const why =
     code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'
       ? t`the client key does not belong to the client certificate`
@@ -133,7 +133,7 @@ export function tlsFailure(
   error: unknown,
   context: { host: string; clientCertificate: boolean; finished: boolean },
 ): EndpointError {
-  const code = codeOf(error);
+  const code = getErrorCode(error);
   const alert = findAlert(code);
   const make = (kind: FailureKind, message: string) =>
     new EndpointError('tls', kind, message, code || undefined, error);
@@ -195,7 +195,7 @@ export function verdictFailure(verdict: string): EndpointError {
 
 /** A request on a finished connection. */
 export function httpFailure(error: unknown, host: string): EndpointError {
-  const code = codeOf(error);
+  const code = getErrorCode(error);
   const make = (kind: FailureKind, message: string) =>
     new EndpointError('http', kind, message, code || undefined, error);
   if (code === 'ETIMEDOUT') return make('silent', t`${host} did not finish its answer in time`);

@@ -1,6 +1,7 @@
 /** One HTTP/2 connection to one endpoint, kept open, for single gRPC calls; with limits for every stage and for the answer. */
 
 import type { SecureContext } from 'node:tls';
+import { getErrorCode } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import type { TlsCredentials } from '../pki/types.ts';
 import {
@@ -15,7 +16,7 @@ import {
   TIMEOUTS,
   type Timeouts,
 } from './connect.ts';
-import { codeOf, EndpointError, httpFailure, type TlsState, tlsFailure } from './failure.ts';
+import { EndpointError, httpFailure, type TlsState, tlsFailure } from './failure.ts';
 import {
   type Connection,
   type ExchangeLimits,
@@ -190,4 +191,4 @@ export class GrpcConnection {
 
 /** The connection was closed, or is being closed, before the answer began. */
 const isClosing = (error: unknown): boolean =>
-  /^(?:ECONNRESET|EPIPE|ERR_HTTP2_(?:STREAM|SESSION|GOAWAY|INVALID)_\w+)$/.test(codeOf(error));
+  /^(?:ECONNRESET|EPIPE|ERR_HTTP2_(?:STREAM|SESSION|GOAWAY|INVALID)_\w+)$/.test(getErrorCode(error));

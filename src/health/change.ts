@@ -2,10 +2,11 @@
  * Changes to a running cluster. A request that gets no answer may still have been applied, so it is neither a failure nor a success:
  * every change is written as "read the state, then send what is missing", and is run again until etcd has answered.
  */
+
 import { t } from '../base/language.ts';
 import { pause, unlessAborted } from '../base/parallel.ts';
 import type { EndpointClient } from '../etcd-client/endpoint.ts';
-import { EndpointError, type FailureKind } from '../etcd-client/failure.ts';
+import { EndpointError, type FailureKind, ignoreEndpointError } from '../etcd-client/failure.ts';
 import { askWithQuorum, type ClusterTarget } from './wait.ts';
 
 /** etcd confirmed neither the change nor its absence. */
@@ -123,7 +124,5 @@ export async function transferLeadership(
   const transfer = async (client: EndpointClient) => {
     if ((await client.status()).leaderId === from) await client.moveLeader(to);
   };
-  await changeCluster(target, transfer, { signal, retryMs: TRANSFER_MS }).catch((thrown: unknown) => {
-    if (!(thrown instanceof EndpointError)) throw thrown;
-  });
+  await changeCluster(target, transfer, { signal, retryMs: TRANSFER_MS }).catch(ignoreEndpointError);
 }

@@ -1,5 +1,7 @@
 /** How full the members' databases are, and when they will be. Pure. */
 
+import { DAY_MS, HOUR_MS } from '../base/time.ts';
+
 /** etcd's own limit if `quota-backend-bytes` is 0 or not set (storage/quota.go). */
 const DEFAULT_QUOTA_BYTES = 2 * 2 ** 30;
 
@@ -16,8 +18,6 @@ export interface SizeRecord {
   bytes: number;
 }
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 /** History that the next compaction deletes comes and goes: of each such span the smallest size counts. */
 const SPAN_MS = 6 * HOUR_MS;
 const KEPT_MS = 30 * DAY_MS;

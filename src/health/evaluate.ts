@@ -264,10 +264,7 @@ function quorumInWords(state: ClusterHealth['state'], { up, total, needed, unsee
 }
 
 /** The value that most samples have; of two equally common the first. */
-const mostCommon = (values: readonly (string | undefined)[]): string | undefined =>
-  [
-    ...groupBy(
-      values.flatMap((value) => value ?? []),
-      (value) => value,
-    ),
-  ].sort(([, left], [, right]) => right.length - left.length)[0]?.[0];
+function mostCommon(values: readonly (string | undefined)[]): string | undefined {
+  const known = values.filter((value) => value !== undefined);
+  return [...groupBy(known, String).values()].sort((a, b) => b.length - a.length)[0]?.[0];
+}

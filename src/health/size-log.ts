@@ -1,7 +1,8 @@
 /** Keeps the sizes of a cluster's database in its state folder: growth shows only over days. */
+
 import { join } from 'node:path';
 import { isObject } from '../base/objects.ts';
-import { readJson, writeAtomic } from '../state/files.ts';
+import { readJson, writeJson } from '../state/files.ts';
 import { addSize, type SizeRecord } from './database-size.ts';
 
 const isSizes = (value: unknown): value is SizeRecord[] =>
@@ -16,7 +17,7 @@ export function createSizeRecorder(folder: string): (bytes: number) => Promise<r
     // A forecast is an extra: without it, or on a full disk, the health is shown all the same.
     const before = known ?? (await readJson(path, isSizes).catch(() => undefined)) ?? [];
     known = addSize(before, { at: Date.now(), bytes });
-    if (known !== before) await writeAtomic(path, `${JSON.stringify(known)}\n`, 0o600).catch(() => undefined);
+    if (known !== before) await writeJson(path, known).catch(() => undefined);
     return known;
   };
 }

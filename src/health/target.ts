@@ -6,6 +6,7 @@ import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import { explainFileError } from '../base/regular-file.ts';
+import { uniqueBy } from '../base/unique.ts';
 import { parseCertificates } from '../pki/certificate.ts';
 import { hasMatchingKey, readPrivateKey } from '../pki/private-key.ts';
 import type { TlsCredentials } from '../pki/types.ts';
@@ -57,10 +58,10 @@ export function parseEndpoints(text: string, secure: boolean): Endpoint[] {
     .filter((part) => part !== '');
   const endpoints = parts.map((part) => {
     const url = /^[a-z][a-z0-9+.-]*:\/\//i.test(part) ? part : `${secure ? 'https' : 'http'}://${part}`;
-    const parsed = URL.canParse(url) ? new URL(url) : undefined;
+    const parsed = URL.parse(url);
     // Neither user, path nor query.
     if (
-      parsed === undefined ||
+      parsed === null ||
       !/^https?:$/.test(parsed.protocol) ||
       parsed.href !== `${parsed.protocol}//${parsed.host}/`
     ) {
@@ -77,7 +78,7 @@ export function parseEndpoints(text: string, secure: boolean): Endpoint[] {
     throw new WizardError('usage', t`No endpoint was given.`, {
       next: ['etcd-wizard health --endpoints https://10.0.11.1:2379'],
     });
-  return endpoints.filter((endpoint, index) => endpoints.findIndex(({ url }) => url === endpoint.url) === index);
+  return uniqueBy(endpoints, ({ url }) => url);
 }
 
 /**

@@ -7,7 +7,7 @@ import { pause, unlessAborted } from '../base/parallel.ts';
 import type { Member } from '../etcd/members.ts';
 import type { EtcdUsers } from '../etcd/users.ts';
 import type { Dial, Timeouts } from '../etcd-client/connect.ts';
-import { EndpointError } from '../etcd-client/failure.ts';
+import { EndpointError, ignoreEndpointError } from '../etcd-client/failure.ts';
 import { readUsers } from '../etcd-client/users.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { TlsCredentials } from '../pki/types.ts';
@@ -115,18 +115,14 @@ export const observeCluster = (
         ...(users && { users }),
       };
     } catch (thrown) {
-      if (thrown instanceof EndpointError) return undefined;
-      throw thrown;
+      return ignoreEndpointError(thrown);
     }
   });
 
 /** @returns undefined while they are off, and to a client that may not manage them */
 const findUsers = (links: readonly Link[]): Promise<EtcdUsers | undefined> =>
   firstOf(links, async ({ client }) => ((await client.usesAuth()) ? readUsers(client) : undefined)).catch(
-    (thrown: unknown) => {
-      if (thrown instanceof EndpointError) return undefined;
-      throw thrown;
-    },
+    ignoreEndpointError,
   );
 
 /**

@@ -3,8 +3,8 @@
 import { formatBytes, formatCount } from '../base/format.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
+import { formatMoment } from '../base/time.ts';
 import { compareMemberList, findListed } from '../etcd/members.ts';
-import { formatMoment } from '../etcd/snapshot-file.ts';
 import { compareMembers } from '../etcd/versions.ts';
 import { countDaysLeft, isExpiryNear, isShortLived } from '../pki/expiry.ts';
 import { formatUnfinished } from '../plan/unfinished.ts';
@@ -150,10 +150,10 @@ export const formatDetour = (names: readonly string[]): string =>
 
 /** What works by itself, in a sentence each. */
 export const describeLastWorked = ({ snapshot, copy, notify, drill }: LastWorked = {}): string[] => [
-  ...(snapshot === undefined ? [] : [t`The hosts last saved the data at ${formatMoment(new Date(snapshot))}.`]),
-  ...(copy === undefined ? [] : [t`The newest copy elsewhere has the data of ${formatMoment(new Date(copy))}.`]),
-  ...(notify === undefined ? [] : [t`The hosts last looked after each other at ${formatMoment(new Date(notify))}.`]),
-  ...(drill === undefined ? [] : [t`It last passed a drill at ${formatMoment(new Date(drill))}.`]),
+  ...(snapshot === undefined ? [] : [t`The hosts last saved the data at ${formatMoment(snapshot)}.`]),
+  ...(copy === undefined ? [] : [t`The newest copy elsewhere has the data of ${formatMoment(copy)}.`]),
+  ...(notify === undefined ? [] : [t`The hosts last looked after each other at ${formatMoment(notify)}.`]),
+  ...(drill === undefined ? [] : [t`It last passed a drill at ${formatMoment(drill)}.`]),
 ];
 
 function versionRemarks(up: readonly MemberHealth[]): string[] {

@@ -2,9 +2,9 @@
 
 import { t } from '../base/language.ts';
 import { pause } from '../base/parallel.ts';
-import type { EtcdMember, MemberIdentity } from '../etcd/members.ts';
+import type { EtcdMember } from '../etcd/members.ts';
 import type { Dial, Timeouts } from '../etcd-client/connect.ts';
-import { EndpointError } from '../etcd-client/failure.ts';
+import { ignoreEndpointError } from '../etcd-client/failure.ts';
 import type { TlsCredentials } from '../pki/types.ts';
 import type { SizeRecord } from './database-size.ts';
 import { evaluateHealth } from './evaluate.ts';
@@ -19,7 +19,8 @@ import type {
   TimerReport,
 } from './types.ts';
 
-export interface HealthSourceOptions {
+export interface HealthSourceOptions
+  extends Pick<HealthContext, 'expected' | 'renewsOnHosts' | 'isThrowaway' | 'upgradeTo' | 'quotaBytes'> {
   title: string;
   endpoints: readonly Endpoint[];
   credentials: TlsCredentials;
@@ -28,22 +29,15 @@ export interface HealthSourceOptions {
   /** By endpoint name: dials through the host's SSH connection, for endpoints without a direct route. */
   dialers?: ReadonlyMap<string, Dial>;
   timeouts?: Partial<Timeouts>;
-  /** Members of the profile. */
-  expected?: readonly MemberIdentity[];
+
   /** What was put on the members' hosts: peer and client certificates are not seen on the client port. */
   recorded?: readonly RecordedCertificate[];
-  /** Hosts renew their certificates by themselves. */
-  renewsOnHosts?: boolean;
+
   /** Hosts save the data by themselves. Called with each sample. */
   checkSnapshots?: () => Promise<TimerReport>;
   /** Hosts write to the owner when the cluster needs help. Called with each sample. */
   checkNotices?: () => Promise<TimerReport>;
-  /** A cluster to practise on: its release does not matter. */
-  isThrowaway?: boolean;
-  /** @returns the command that upgrades the cluster */
-  upgradeTo?: (version: string) => string | undefined;
-  /** By the members' settings. */
-  quotaBytes?: number;
+
   /** Keeps the size that the largest database has in use. @returns all that is known, the latest last */
   recordSize?: (bytes: number) => Promise<readonly SizeRecord[]>;
   /** What this computer's records add to a report. Called with each sample. */
@@ -146,12 +140,7 @@ async function askMember<T>(
   ask: (client: Link['client']) => Promise<T>,
 ): Promise<T | undefined> {
   const able = links.find(({ last }) => last?.quorumRead === true);
-  try {
-    return able && (await ask(able.client));
-  } catch (thrown) {
-    if (thrown instanceof EndpointError) return undefined;
-    throw thrown;
-  }
+  return able && ask(able.client).catch(ignoreEndpointError);
 }
 
 /** An endpoint given by address gets its member's name, also while that member is down; one of a profile keeps the profile's. */

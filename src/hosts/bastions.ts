@@ -105,14 +105,8 @@ function createLoopError(target: SshTarget, hop: string): WizardError {
 
 /** Turns a bastion's error into that of a host behind it. */
 function toHostError(target: SshTarget, bastion: string, error: WizardError): WizardError {
-  const { step, why, next } = error;
-  return new WizardError(error.code, t`${target.host} is behind ${bastion}: ${error.message}`, {
-    host: target.host,
-    step,
-    why,
-    next: [...next],
-    cause: error,
-  });
+  const details = { ...error, host: target.host, cause: error };
+  return new WizardError(error.code, t`${target.host} is behind ${bastion}: ${error.message}`, details);
 }
 
 function runOnce(task: () => Promise<void>): () => Promise<void> {

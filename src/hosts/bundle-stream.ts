@@ -1,11 +1,13 @@
 /** Builds the tar stream of a bundle: manifest for the put script, checksums, files. */
 
-import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
 import { WizardError } from '../base/errors.ts';
 import { formatMode } from '../base/file-mode.ts';
+import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
+import { sha256 } from '../base/sha256.ts';
 import type { FileBundle, RemoteFile } from './transport.ts';
 
 interface FileSet {
@@ -60,11 +62,8 @@ export async function buildBundleStream(bundle: FileBundle): Promise<Buffer> {
   }
   if (bundle.after !== undefined) entries.unshift({ name: 'after', content: Buffer.from(bundle.after) });
   entries.unshift({ name: 'manifest', content: Buffer.from(lines.map((fields) => `${fields.join('\t')}\n`).join('')) });
-  const sums = [
-    ...entries.map(({ name, content }) => ({ name, sha256: createHash('sha256').update(content).digest('hex') })),
-    ...copies,
-  ]
-    .map(({ name, sha256 }) => `${sha256}  ${name}\n`)
+  const sums = [...entries.map(({ name, content }) => ({ name, sha256: sha256(content) })), ...copies]
+    .map((file) => `${file.sha256}  ${file.name}\n`)
     .join('');
   // First, so that it reveals a stream that ends early between two entries.
   entries.unshift({ name: 'sums', content: Buffer.from(sums) });
@@ -76,9 +75,7 @@ async function tar(entries: readonly { name: string; content: Buffer }[]): Promi
   for (const { name, content } of entries)
     stream.entry({ name, mode: 0o600, uid: 0, gid: 0, mtime: new Date(0) }, content);
   stream.finalize();
-  const chunks: Buffer[] = [];
-  for await (const chunk of stream as AsyncIterable<Buffer>) chunks.push(Buffer.from(chunk));
-  return Buffer.concat(chunks);
+  return buffer(stream as AsyncIterable<Buffer>);
 }
 
 /** Versioned folders first, since other files refer to the certificates in them. */
@@ -91,11 +88,7 @@ function setsOf(bundle: FileBundle): FileSet[] {
   for (const { folder, files } of versions) {
     for (const { path } of files) assertGood(posix.dirname(path) === folder, path, t`does not lie in ${folder}`);
   }
-  const byFolder = new Map<string, RemoteFile[]>();
-  for (const file of bundle.files) {
-    const folder = posix.dirname(file.path);
-    byFolder.set(folder, [...(byFolder.get(folder) ?? []), file]);
-  }
+  const byFolder = groupBy(bundle.files, ({ path }) => posix.dirname(path));
   return [...versions, ...[...byFolder].map(([folder, files]) => ({ folder, files }))];
 }
 

@@ -1,9 +1,9 @@
 /** Runs one command, on this machine or on a host, with limits for time and output. */
+
 import { Readable, type Writable } from 'node:stream';
-import { WizardError } from '../base/errors.ts';
+import { createInterruptedError, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { Output } from './output.ts';
-import { createInterruptedError } from './ssh-errors.ts';
 import type { ExecOptions, ExecResult } from './transport.ts';
 
 export interface RunningCommand {
@@ -28,7 +28,7 @@ export function runCommand(
 ): Promise<ExecResult> {
   const began = performance.now();
   return new Promise((resolve, reject) => {
-    if (signal?.aborted) return reject(createInterruptedError(host, step));
+    if (signal?.aborted) return reject(createInterruptedError({ host, step }));
     let command: RunningCommand | undefined;
     let done = false;
     const finish = () => {
@@ -42,7 +42,7 @@ export function runCommand(
       const giveUp = () => reject(error);
       void Promise.resolve(command?.stop()).then(giveUp, giveUp);
     };
-    const onAbort = () => fail(createInterruptedError(host, step));
+    const onAbort = () => fail(createInterruptedError({ host, step }));
     const timer = setTimeout(() => fail(createTimeoutError(host, step, timeoutMs)), timeoutMs);
     signal?.addEventListener('abort', onAbort, { once: true });
     const pass = (chunk: Buffer) => {

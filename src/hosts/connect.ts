@@ -149,5 +149,5 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
   };
 }
 
-const withReason = ({ code, message, host, step, why, next }: WizardError, more: string): WizardError =>
-  new WizardError(code, message, { host, step, why: [why, more].filter(Boolean).join(' '), next: [...next] });
+const withReason = (error: WizardError, more: string): WizardError =>
+  new WizardError(error.code, error.message, { ...error, why: [error.why, more].filter(Boolean).join(' ') });

@@ -3,14 +3,14 @@
 import type { Duplex } from 'node:stream';
 import type { Client } from 'ssh2';
 import { cleanLine } from '../base/clean.ts';
-import { WizardError } from '../base/errors.ts';
+import { createInterruptedError, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { pause } from '../base/parallel.ts';
 import { Login, type LoginSession, type PauseTimeout } from './auth.ts';
 import { dialDirectly } from './dial.ts';
 import type { HostKeys } from './host-keys.ts';
 import type { Identities } from './identities.ts';
-import { type ConnectStage, createConnectError, createInterruptedError } from './ssh-errors.ts';
+import { type ConnectStage, createConnectError } from './ssh-errors.ts';
 import type { SshTarget } from './ssh-target.ts';
 import { DialError } from './transport.ts';
 
@@ -82,7 +82,7 @@ interface Trace {
 
 async function openOnce(target: SshTarget, session: Session, route: Route, trace: Trace): Promise<Client> {
   const { signal } = session;
-  if (signal?.aborted) throw createInterruptedError(target.host, 'connecting');
+  if (signal?.aborted) throw createAbortError(target);
   const notes = [...target.notes];
   const identities = await session.identities.of(target, notes);
   const algorithms = { serverHostKey: await session.hostKeys.algorithms(target) };
@@ -113,7 +113,7 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
       });
     };
     const login = new Login(session, target, identities, pauseTimeout);
-    const onAbort = () => fail(createInterruptedError(target.host, 'connecting'));
+    const onAbort = () => fail(createAbortError(target));
     const finish = () => {
       isDone = true;
       login.end();
@@ -179,12 +179,14 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
   });
 }
 
+const createAbortError = ({ host }: SshTarget): WizardError => createInterruptedError({ host, step: 'connecting' });
+
 async function dialTarget(target: SshTarget, { readyMs, signal }: Session, route: Route): Promise<Duplex> {
   try {
     return await route.dial(target.hostname, target.port, { timeoutMs: readyMs, signal });
   } catch (thrown) {
     if (thrown instanceof WizardError) throw thrown;
-    if (signal?.aborted) throw createInterruptedError(target.host, 'connecting');
+    if (signal?.aborted) throw createAbortError(target);
     throw createConnectError(target, 'dialling', thrown as Error, route.bastion);
   }
 }

@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { createQueue } from '../base/parallel.ts';
 import { quote } from '../base/quote.ts';
 import {
   formatFingerprint,
@@ -27,7 +28,7 @@ export class HostKeys {
   readonly #files = new Map<string, Promise<KnownHostEntry[]>>();
   /** Keys accepted in this run, so that a repeated connection does not ask again. */
   readonly #accepted: KnownHostEntry[] = [];
-  #writing: Promise<void> = Promise.resolve();
+  readonly #enqueue = createQueue();
 
   /** @param own the wizard's own known_hosts, the only file that is written */
   constructor(own: string, prompter: Prompter, acceptNew: boolean) {
@@ -87,8 +88,7 @@ export class HostKeys {
         await file.close();
       }
     };
-    this.#writing = this.#writing.then(write, write);
-    return this.#writing.catch((cause: Error) => {
+    return this.#enqueue(write).catch((cause: Error) => {
       throw new WizardError('state', t`The host key of ${target.host} cannot be recorded.`, {
         host: target.host,
         why: `${this.#own}: ${cause.message}`,

@@ -56,14 +56,13 @@ export const listPlainNames = ({ names }: Pick<KnownHostEntry, 'names'>): { name
 
 /** Whether the names field of an entry (patterns with `*`, `?` and `!`, or a hash) covers the name. */
 export function coversName(names: string, name: string): boolean {
-  if (names.startsWith('|')) return matchesHash(names, name);
-  let covered = false;
-  for (const pattern of names.toLowerCase().split(',')) {
-    if (pattern.startsWith('!')) {
-      if (matchesWildcard(pattern.slice(1), name)) return false;
-    } else if (matchesWildcard(pattern, name)) covered = true;
-  }
-  return covered;
+  return names.startsWith('|') ? matchesHash(names, name) : matchesPatterns(names.toLowerCase().split(','), name);
+}
+
+/** ssh's pattern lists: one pattern matches, and none that is negated with `!`. */
+export function matchesPatterns(patterns: readonly string[], text: string): boolean {
+  if (patterns.some((pattern) => pattern.startsWith('!') && matchesWildcard(pattern.slice(1), text))) return false;
+  return patterns.some((pattern) => !pattern.startsWith('!') && matchesWildcard(pattern, text));
 }
 
 /** `|1|base64 salt|base64 HMAC-SHA1(salt, name)`. */

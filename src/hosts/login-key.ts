@@ -1,15 +1,14 @@
 /** The user's SSH key: found or made here, and put on hosts so that they need no password again. */
-import { access, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import LOGIN_KEY_SCRIPT from './scripts/login-key.sh';
+import { DEFAULT_KEYS } from './ssh-target.ts';
 import type { Transport } from './transport.ts';
-
-/** ssh tries these without any configuration. */
-const NAMES = ['id_ed25519', 'id_ecdsa', 'id_rsa'] as const;
 
 export interface LoginKey {
   path: string;
@@ -21,12 +20,9 @@ export interface LoginKey {
 /** Makes `~/.ssh/id_ed25519`, as ssh-keygen does, if there is no key that ssh uses by itself. @throws WizardError `state` */
 export async function findOrCreateLoginKey(environment: NodeJS.ProcessEnv): Promise<LoginKey> {
   const folder = join(environment.HOME || userInfo().homedir, '.ssh');
-  for (const name of NAMES) {
+  for (const name of DEFAULT_KEYS) {
     const path = join(folder, name);
-    const isThere = await access(path).then(
-      () => true,
-      () => false,
-    );
+    const isThere = existsSync(path);
     const text = isThere ? await readFile(`${path}.pub`, 'utf8').catch(() => '') : '';
     const publicKey = text.split('\n')[0]?.trim() ?? '';
     if (/^(?:ssh|ecdsa)-[\w@.-]+ [A-Za-z0-9+/=]+/.test(publicKey)) return { path, publicKey, isNew: false };
@@ -37,7 +33,7 @@ export async function findOrCreateLoginKey(environment: NodeJS.ProcessEnv): Prom
       });
   }
   const pair = await createLoginKeyPair(`${environment.USER ?? userInfo().username}@etcd-wizard`);
-  const path = join(folder, NAMES[0]);
+  const path = join(folder, DEFAULT_KEYS[0]);
   await mkdir(folder, { recursive: true, mode: 0o700 });
   await writeFile(`${path}.pub`, `${pair.public}\n`, { mode: 0o644 });
   await writeFile(path, pair.private, { mode: 0o600, flag: 'wx' });

@@ -1,7 +1,8 @@
 /** Queues the prompts of parallel connections: one at a time, and each secret once. */
 
-import { WizardError } from '../base/errors.ts';
+import { createInterruptedError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { createQueue, type Queue } from '../base/parallel.ts';
 import type { ConnectQuestions } from './transport.ts';
 
 type SecretQuestion = Omit<Parameters<ConnectQuestions['secret']>[0], 'retry'>;
@@ -11,15 +12,15 @@ type HostKeyQuestion = Parameters<ConnectQuestions['acceptHostKey']>[0];
 export class AcceptedSecrets {
   /** By question id. */
   readonly secrets = new Map<string, { secret: string; account: string; host: string }>();
-  /** The last search for the secret of each account. */
-  readonly searches = new Map<string, Promise<unknown>>();
+  /** By account. */
+  readonly searches = new Map<string, Queue>();
 }
 
 export class Prompter {
   readonly #questions: ConnectQuestions;
   /** Secrets by question id, in memory only. null: not answered, so not asked again. */
   readonly #secrets = new Map<string, string | null>();
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #enqueue = createQueue();
   readonly #accepted: AcceptedSecrets;
 
   readonly #signal: AbortSignal | undefined;
@@ -77,12 +78,9 @@ export class Prompter {
 
   /** Runs the searches for an account's secret one by one, so that the second host can be offered the secret of the first. */
   searchInTurn<T>(account: string, search: () => Promise<T>): Promise<T> {
-    const turn = (this.#accepted.searches.get(account) ?? Promise.resolve()).then(search, search);
-    this.#accepted.searches.set(
-      account,
-      turn.catch(() => undefined),
-    );
-    return turn;
+    const enqueue = this.#accepted.searches.get(account) ?? createQueue();
+    this.#accepted.searches.set(account, enqueue);
+    return enqueue(search);
   }
 
   /** Asks for a one-time code, which is never kept. */
@@ -91,12 +89,9 @@ export class Prompter {
   }
 
   #inTurn<T>(ask: () => Promise<T>): Promise<T> {
-    const askUnlessAborted = () => {
-      if (this.#signal?.aborted) throw new WizardError('interrupted', 'Interrupted.');
+    return this.#enqueue(() => {
+      if (this.#signal?.aborted) throw createInterruptedError();
       return ask();
-    };
-    const turn = this.#last.then(askUnlessAborted, askUnlessAborted);
-    this.#last = turn.catch(() => undefined);
-    return turn;
+    });
   }
 }

@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { t } from '../base/language.ts';
 import { splitLines } from '../base/system.ts';
-import { matchesWildcard } from './known-hosts.ts';
+import { matchesPatterns, matchesWildcard } from './known-hosts.ts';
 
 /** A keyword in lower case, and its value as written: `~` and %-tokens are expanded later. */
 export type ConfigLine = readonly [keyword: string, value: string];
@@ -31,7 +31,7 @@ export function readConfigFiles(
   system = '/etc/ssh/ssh_config',
 ): ConfigLine[] {
   const matches: Reading['matches'] = (keyword, patterns, place) => {
-    if (keyword === 'host') return matchesHost(patterns, alias);
+    if (keyword === 'host') return matchesPatterns(patterns, alias);
     if (patterns.join(' ').toLowerCase() === 'all') return true;
     notes.push(t`${place}: "Match" was skipped, because no ssh command is installed to evaluate it.`);
     return false;
@@ -82,12 +82,6 @@ function splitWords(raw: string): string[] {
   return (comment < 0 ? words : words.slice(0, comment)).map((word) =>
     word.replace(/"([^"]*)"|'([^']*)'|\\([\\"' ])/g, (_, double, single, escaped) => double ?? single ?? escaped),
   );
-}
-
-function matchesHost(patterns: readonly string[], alias: string): boolean {
-  const matches = (pattern: string) => matchesWildcard(pattern, alias);
-  if (patterns.some((pattern) => pattern.startsWith('!') && matches(pattern.slice(1)))) return false;
-  return patterns.some((pattern) => !pattern.startsWith('!') && matches(pattern));
 }
 
 /** Expands wildcards in the last part of the path only. */

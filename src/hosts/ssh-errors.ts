@@ -126,7 +126,3 @@ function explainLoss(detail: string | undefined): string {
   // ssh2's message after three unanswered keepalive messages.
   return /keepalive/i.test(detail) ? t`The host has stopped answering` : cleanLine(detail);
 }
-
-export function createInterruptedError(host: string, step: string | undefined): WizardError {
-  return new WizardError('interrupted', 'Interrupted.', { host, step });
-}

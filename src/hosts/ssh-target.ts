@@ -48,7 +48,8 @@ export interface TargetOptions {
   environment: NodeJS.ProcessEnv;
 }
 
-const DEFAULT_KEYS = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
+/** ssh tries these without any configuration. */
+export const DEFAULT_KEYS = ['id_ed25519', 'id_ecdsa', 'id_rsa'] as const;
 
 /**
  * @param host member name, for messages

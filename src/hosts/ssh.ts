@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import type { Duplex } from 'node:stream';
-import { WizardError } from '../base/errors.ts';
+import { createInterruptedError, WizardError } from '../base/errors.ts';
 import type { Privilege } from '../base/facts.ts';
 import { t } from '../base/language.ts';
 import { formatPasswordId } from './auth.ts';
@@ -23,7 +23,7 @@ import {
 } from './privilege.ts';
 import type { Prompter } from './prompter.ts';
 import { Slots } from './slots.ts';
-import { createInterruptedError, createLostError } from './ssh-errors.ts';
+import { createLostError } from './ssh-errors.ts';
 import { formatEndpoint, formatSshCommand, type SshTarget } from './ssh-target.ts';
 import { DialError, type ExecInput, type ExecOptions, type ExecResult, type Transport } from './transport.ts';
 
@@ -130,7 +130,7 @@ export class SshTransport implements Transport {
   /** Waits for a free channel. If the host refuses one, fewer are used at once from then on. */
   async #run(command: string, options: ExecOptions): Promise<ExecResult> {
     const lost = () => createLostError(this.#target, options.label, this.#lostBecause);
-    const interrupted = () => createInterruptedError(this.host, options.label);
+    const interrupted = () => createInterruptedError({ host: this.host, step: options.label });
     for (let refusals = 0; ; ) {
       if (options.signal?.aborted) throw interrupted();
       await this.#sessions.enter(options.signal).catch(() => {

@@ -3,6 +3,7 @@
 import type { KeyObject } from 'node:crypto';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { DAY_MS } from '../base/time.ts';
 import type { KeyAlgorithm } from '../profile/schema.ts';
 import { type Certificate, parseCertificates, parseChain, toCertificatePem } from './certificate.ts';
 import { buildCertificate, buildName } from './certificate-builder.ts';
@@ -11,8 +12,6 @@ import { authorityKeyId, basicConstraints, type Extension, keyUsage, subjectKeyI
 import { computeKeyIdentifier, createKeyPair, exportPrivateKey, exportPublicKey } from './keys.ts';
 import { toPem } from './pem.ts';
 import { readPrivateKey } from './private-key.ts';
-
-const DAY_MS = 86_400_000;
 
 /**
  * How long before its issue a certificate begins. Hosts without a clock chip boot with the last time they saved: fake-hwclock does so

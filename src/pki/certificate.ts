@@ -4,6 +4,7 @@ import { type KeyObject, X509Certificate } from 'node:crypto';
 import { WizardError } from '../base/errors.ts';
 import { keepResults } from '../base/keep-results.ts';
 import { t } from '../base/language.ts';
+import { uniqueBy } from '../base/unique.ts';
 import { type Extensions, readExtensions } from './certificate-extensions.ts';
 import { expectTag, readElement, readOid, readSequence, readSmallInteger, readTime, TAG } from './der-reader.ts';
 import { formatName, getAttribute } from './distinguished-name.ts';
@@ -105,6 +106,9 @@ function readFields(der: Buffer, x509: X509Certificate, publicKey: KeyObject): C
       }) ?? extensions.malformed,
   };
 }
+
+export const uniqueCertificates = <T extends Pick<Certificate, 'info'>>(certificates: readonly T[]): T[] =>
+  uniqueBy(certificates, ({ info }) => info.fingerprint);
 
 export const toCertificatePem = (...certificates: Certificate[]): string =>
   certificates.map(({ x509 }) => toPem('CERTIFICATE', x509.raw)).join('');

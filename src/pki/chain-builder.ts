@@ -3,6 +3,7 @@
 import { cleanLine } from '../base/clean.ts';
 import { t } from '../base/language.ts';
 import type { Certificate } from './certificate.ts';
+import { uniqueCertificates } from './certificate.ts';
 import { getAttribute } from './distinguished-name.ts';
 import { OID } from './oids.ts';
 import { createProblem, type VerifyProblem } from './problems.ts';
@@ -31,7 +32,7 @@ export function buildChains({ leaf, now, ...input }: ChainInput): {
   chains: Certificate[][];
   problems: VerifyProblem[];
 } {
-  const pools = { root: distinct(input.roots), intermediate: distinct(input.intermediates) };
+  const pools = { root: uniqueCertificates(input.roots), intermediate: uniqueCertificates(input.intermediates) };
   // A certificate that is itself in the pool is trusted without a CA.
   if (pools.root.some(({ info }) => info.fingerprint === leaf.info.fingerprint))
     return { chains: [[leaf]], problems: [] };
@@ -71,10 +72,6 @@ export function buildChains({ leaf, now, ...input }: ChainInput): {
   const { chains, error } = extend([leaf]);
   return { chains, problems: error ? [error, ...problems] : [] };
 }
-
-const distinct = (pool: readonly Certificate[]): Certificate[] => [
-  ...new Map(pool.map((each) => [each.info.fingerprint, each])).values(),
-];
 
 /** Go's order: matching key identifiers, then CAs where one side has none, then the rest. */
 function candidatesFor(child: Certificate, pool: readonly Certificate[]): Certificate[] {

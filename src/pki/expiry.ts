@@ -1,6 +1,6 @@
 /** Judges the dates of a certificate. Health, plan and doctor ask here. Pure. */
 
-const DAY_MS = 86_400_000;
+import { DAY_MS } from '../base/time.ts';
 
 /**
  * Counts the whole days until a certificate expires; 0 means today. After that the days since, as a negative number: -1 as soon as it

@@ -17,7 +17,7 @@ export const createAuthority = (cas: Readonly<Record<Anchor, OpenCa>>, now: () =
         if (!(cause instanceof WizardError)) throw cause;
         const { code, message, why, next } = cause;
         const step = t`issuing ${spec.id}`;
-        throw new WizardError(code, message, { step, host: spec.host, why, next: [...next], cause });
+        throw new WizardError(code, message, { step, host: spec.host, why, next, cause });
       }
     }),
 });

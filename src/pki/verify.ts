@@ -4,7 +4,9 @@
  * in the pool is a trust anchor, the common name never counts, extended key usages of a CA bind the whole chain below it, issuer and
  * subject are compared byte for byte, SHA-1 is refused. Certificate policies and revocation are not checked.
  */
+
 import { t } from '../base/language.ts';
+import { uniqueBy } from '../base/unique.ts';
 import { type Certificate, parseCertificates, parseChain } from './certificate.ts';
 import { buildChains } from './chain-builder.ts';
 import { isCommonNameMatch, isValidForHost, stripBrackets } from './hostname.ts';
@@ -66,7 +68,7 @@ export function verifyLikeGo({
     const isConstraint = ({ code }: VerifyProblem) => code === 'name-constraint';
     problems.push(...built.problems, ...found.filter(isConstraint), ...found.filter((each) => !isConstraint(each)));
   }
-  return { ok: false, problems: removeDuplicates(problems) };
+  return { ok: false, problems: uniqueBy(problems, ({ code, message }) => `${code} ${message}`) };
 }
 
 /** Verifies a certificate for every side that its role takes in a handshake: etcd's servers are clients too. */
@@ -139,12 +141,5 @@ function findConstraintProblem(chain: readonly Certificate[]): VerifyProblem | u
     'name-constraint',
     t`stands below an authority that is limited to other names: ${violation}.`,
     `x509: a root or intermediate certificate is not authorized to sign for this name: ${violation}`,
-  );
-}
-
-function removeDuplicates(problems: readonly VerifyProblem[]): VerifyProblem[] {
-  return problems.filter(
-    (problem, index) =>
-      problems.findIndex((other) => other.code === problem.code && other.message === problem.message) === index,
   );
 }

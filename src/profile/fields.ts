@@ -56,9 +56,8 @@ export const memberName = z
   .regex(MEMBER_NAME, t`a member name of at most 63 letters, digits, "-", "_" and "."`);
 export const httpUrl = (expected: string) =>
   textOf(expected, (text) => {
-    const url = URL.canParse(text) ? new URL(text) : undefined;
-    if (url === undefined || !/^https?:$/.test(url.protocol) || url.username !== '' || url.password !== '')
-      return false;
+    const url = URL.parse(text);
+    if (url === null || !/^https?:$/.test(url.protocol) || url.username !== '' || url.password !== '') return false;
     // URL takes hosts such as "a;reboot", which would be harm in a command that is pasted.
     return /^([A-Za-z0-9_.-]+|\[[0-9a-f:.]+\])$/.test(url.hostname);
   });

@@ -3,6 +3,7 @@
  * conf replaces the file (atomically); which text is written is decided here, so that comments survive.
  */
 // First of all, so that it is evaluated before conf: see there.
+import { getErrorCode } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import './signals.ts';
 import { chmod, mkdir, readdir, rm, stat } from 'node:fs/promises';
@@ -107,7 +108,7 @@ export class ProfileStore {
         .map((file) => basename(file, '.yaml'))
         .filter((name) => PROFILE_NAME.test(name));
     } catch (cause) {
-      if (isCode(cause, 'ENOENT')) return [];
+      if (getErrorCode(cause) === 'ENOENT') return [];
       throw unreadable(this.folder, cause);
     }
   }
@@ -220,7 +221,7 @@ export class ProfileStore {
       }).store = file as Record<string, unknown>;
     } catch (cause) {
       throw new WizardError('state', t`Could not save ${path}.`, {
-        why: isCode(cause, 'ENOSPC') ? t`The disk is full.` : (cause as Error).message,
+        why: getErrorCode(cause) === 'ENOSPC' ? t`The disk is full.` : (cause as Error).message,
         next: [t`Make room or correct the folder’s rights, then run the same command again.`],
         cause,
       });
@@ -238,8 +239,6 @@ export class ProfileStore {
     }
   }
 }
-
-const isCode = (cause: unknown, code: string): boolean => (cause as NodeJS.ErrnoException | undefined)?.code === code;
 
 const unreadable = (path: string, cause: unknown, code: 'state' | 'bad-profile' = 'state'): WizardError =>
   new WizardError(code, t`Could not read ${cleanLine(path)}.`, {

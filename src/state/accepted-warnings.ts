@@ -1,6 +1,7 @@
 /** Warnings that the user has read and accepted with a plan, so that later plans do not repeat them. */
+
 import type { PreflightFinding } from '../plan/finding.ts';
-import { readJson, writeAtomic } from './files.ts';
+import { readJson, writeJson } from './files.ts';
 
 const isTexts = (value: unknown): value is string[] =>
   Array.isArray(value) && value.every((each) => typeof each === 'string');
@@ -18,7 +19,7 @@ export class AcceptedWarnings {
   async add(findings: readonly PreflightFinding[]): Promise<void> {
     const before = await this.#read();
     const all = new Set([...before, ...findings.filter(({ severity }) => severity === 'warn').map(toKey)]);
-    if (all.size > before.length) await writeAtomic(this.#path, `${JSON.stringify([...all], null, 2)}\n`, 0o600);
+    if (all.size > before.length) await writeJson(this.#path, [...all], 2);
   }
 
   async mark<Plan extends { findings: PreflightFinding[] }>(plan: Plan): Promise<Plan> {
@@ -30,10 +31,7 @@ export class AcceptedWarnings {
   }
 
   /** Without a usable file all warnings are shown again. */
-  #read(): Promise<string[]> {
-    return readJson(this.#path, isTexts).then(
-      (texts) => texts ?? [],
-      () => [],
-    );
+  async #read(): Promise<string[]> {
+    return (await readJson(this.#path, isTexts).catch(() => undefined)) ?? [];
   }
 }

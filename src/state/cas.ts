@@ -2,6 +2,7 @@
  * CA certificates and keys in a cluster's state folder. While a rotation is on, its record says which CA signs and which ones are
  * trusted: each phase begins with one atomic write. The files get their usual names again when it is over.
  */
+
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isObject } from '../base/objects.ts';
@@ -10,7 +11,7 @@ import type { KnownCa, Rotation } from '../plan/controller-state.ts';
 import { ROTATION_PHASES } from '../plan/controller-state.ts';
 import { describeCa, getSigningCa, joinPem } from '../plan/rotation.ts';
 import { ca as caSchema } from '../profile/ca-schema.ts';
-import { readIfExists, readJson, writeAtomic } from './files.ts';
+import { readIfExists, readJson, writeAtomic, writeJson } from './files.ts';
 
 const CA_FILES: Record<Anchor, { certificate: string; key: string; chain: string }> = {
   client: { certificate: 'ca.pem', key: 'ca-key.pem', chain: 'ca-chain.pem' },
@@ -103,7 +104,7 @@ export class CaFiles {
   async saveRotation(rotation: Rotation, keys: Partial<Record<Anchor, string>> = {}): Promise<void> {
     for (const anchor of ANCHORS)
       if (keys[anchor] !== undefined) await writeAtomic(this.#path(getNextKeyFile(anchor)), keys[anchor], 0o600);
-    await writeAtomic(this.#path(ROTATION), `${JSON.stringify(rotation, null, 2)}\n`, 0o600);
+    await writeJson(this.#path(ROTATION), rotation, 2);
     this.next = undefined;
     await this.writeTrusted();
   }

@@ -1,5 +1,5 @@
 /** Client certificates that this machine issued, and where their files went. Later versions are added, never changed. */
-import { isObject } from '../base/objects.ts';
+import { isObject, parseJson } from '../base/objects.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import { appendLine, readIfExists } from './files.ts';
 
@@ -82,14 +82,10 @@ export class ClientLog {
 }
 
 function parseLine(text: string): Line | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    const isLine =
-      isObject(value) &&
-      [value.at, value.client, value.fingerprint, value.issuer].every((each) => typeof each === 'string') &&
-      typeof value.notAfter === 'number';
-    return isLine ? (value as unknown as Line) : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(text);
+  const isLine =
+    isObject(value) &&
+    [value.at, value.client, value.fingerprint, value.issuer].every((each) => typeof each === 'string') &&
+    typeof value.notAfter === 'number';
+  return isLine ? (value as unknown as Line) : undefined;
 }

@@ -1,13 +1,14 @@
 /** Keys and certificates of the clients on this machine: the only keys of leaves that lie here. */
+
 import { randomBytes } from 'node:crypto';
-import { readdir, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import type { IssuedLeaf, TlsCredentials } from '../pki/types.ts';
 import type { CaFiles } from './cas.ts';
 import type { ClientLog } from './client-log.ts';
-import { prepareFolder, readIfExists, writeAtomic } from './files.ts';
+import { listFolder, prepareFolder, readIfExists, writeAtomic } from './files.ts';
 
 /** No client of a profile can have these names. */
 const PROBE = '.rotation';
@@ -97,16 +98,7 @@ export class ClientBundles {
 
   /** Certificates by client. */
   async list(): Promise<Record<string, string>> {
-    let files: string[];
-    try {
-      files = await readdir(this.#folder);
-    } catch (cause) {
-      if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return {};
-      throw new WizardError('state', t`Could not read ${this.#folder}.`, {
-        why: (cause as Error).message,
-        cause,
-      });
-    }
+    const files = (await listFolder(this.#folder)).map(({ name }) => name);
     const entries = await Promise.all(
       files
         .filter((file) => /^[A-Za-z0-9][A-Za-z0-9._:@-]*\.pem$/.test(file))

@@ -5,6 +5,7 @@
 
 import { join } from 'node:path';
 import { isObject } from '../base/objects.ts';
+import { createQueue } from '../base/parallel.ts';
 import { hideInValue } from '../base/secrets/hide.ts';
 import { unique } from '../base/unique.ts';
 import type { Anchor, TlsCredentials } from '../pki/types.ts';
@@ -17,7 +18,7 @@ import { CaFiles } from './cas.ts';
 import { ClientLog } from './client-log.ts';
 import { ClientBundles } from './clients.ts';
 import { CopyAccess } from './copies.ts';
-import { appendLine, prepareFolder, readIfExists, readJson, writeAtomic } from './files.ts';
+import { appendLine, prepareFolder, readIfExists, readJson, writeAtomic, writeJson } from './files.ts';
 import { LastDrill } from './last-drill.ts';
 import { LastHealthy } from './last-healthy.ts';
 import { NotifySecret } from './notify-secret.ts';
@@ -72,7 +73,8 @@ export class ClusterState {
   readonly notifySecret: NotifySecret;
   /** Planned as if it had been recorded, which happens when the plan is accepted. */
   revocation: { certificates: RevokedCertificate[] } | undefined;
-  #saving: Promise<void> = Promise.resolve();
+  /** Hosts finish in parallel, and each update must see the previous one. */
+  readonly #enqueue = createQueue();
 
   constructor(stateFolder: string, cluster: string) {
     this.folder = join(stateFolder, cluster);
@@ -217,10 +219,10 @@ export class ClusterState {
 
   /** Records certificates that were put on hosts, with the checksum of each key file. */
   async saveIssued(entries: Issued): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       await prepareFolder(this.folder);
-      const before = (await readJson(this.#path('issued.json'), isIssued)) ?? {};
-      await writeAtomic(this.#path('issued.json'), `${JSON.stringify({ ...before, ...entries }, null, 2)}\n`, 0o600);
+      const before = await this.issued();
+      await writeJson(this.#path('issued.json'), { ...before, ...entries }, 2);
     });
   }
 
@@ -263,19 +265,12 @@ export class ClusterState {
   }
 
   async #update(change: (record: ClusterRecord) => ClusterRecord): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       await prepareFolder(this.folder);
       const before = (await readJson(this.#path('cluster.json'), isRecord)) ?? {};
       const after = `${JSON.stringify(change(before), null, 2)}\n`;
       if (after !== `${JSON.stringify(before, null, 2)}\n`) await writeAtomic(this.#path('cluster.json'), after, 0o600);
     });
-  }
-
-  /** Hosts finish in parallel; each must find what the one before it wrote. */
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.#saving.then(work);
-    this.#saving = done.catch(() => undefined);
-    return done;
   }
 }
 

@@ -1,10 +1,12 @@
 /** Writing so that an interruption leaves the old file or the new one, never half of one. */
 
 import { randomBytes } from 'node:crypto';
-import { appendFile, chmod, mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises';
+import type { Dirent } from 'node:fs';
+import { appendFile, chmod, mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { WizardError } from '../base/errors.ts';
+import { getErrorCode, WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
+import { parseJson } from '../base/objects.ts';
 import { quote } from '../base/quote.ts';
 import { syncFolder } from '../base/sync-folder.ts';
 import { isOpenToOthers } from '../base/system.ts';
@@ -36,9 +38,13 @@ export async function writeAtomic(path: string, content: string | Buffer, mode: 
   }
 }
 
+/** For the user alone. @param indent absent: one line @throws as {@link writeAtomic} */
+export const writeJson = (path: string, value: unknown, indent?: number): Promise<void> =>
+  writeAtomic(path, `${JSON.stringify(value, null, indent)}\n`, 0o600);
+
 const createWriteError = (path: string, cause: unknown): WizardError =>
   new WizardError('state', t`Could not write ${path}.`, {
-    why: (cause as NodeJS.ErrnoException).code === 'ENOSPC' ? t`The disk is full.` : (cause as Error).message,
+    why: getErrorCode(cause) === 'ENOSPC' ? t`The disk is full.` : (cause as Error).message,
     next: [t`Make room or correct the folder’s rights, then run the same command again.`],
     cause,
   });
@@ -58,7 +64,7 @@ export async function readIfExists(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
   } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    if (getErrorCode(cause) === 'ENOENT') return undefined;
     throw new WizardError('state', t`Could not read ${path}.`, {
       why: (cause as Error).message,
       next: [t`Look at its rights: ls -l ${quote(path)}`],
@@ -67,16 +73,22 @@ export async function readIfExists(path: string): Promise<string | undefined> {
   }
 }
 
+/** @returns no entries if the folder is missing @throws WizardError `state` if it cannot be read */
+export async function listFolder(folder: string): Promise<Dirent[]> {
+  try {
+    return await readdir(folder, { withFileTypes: true });
+  } catch (cause) {
+    if (getErrorCode(cause) === 'ENOENT') return [];
+    throw new WizardError('state', t`Could not read ${folder}.`, { why: (cause as Error).message, cause });
+  }
+}
+
 /** @returns the parsed JSON file, undefined when it is not there. @throws WizardError `state` when it is damaged */
 export async function readJson<T>(path: string, isValid: (value: unknown) => value is T): Promise<T | undefined> {
   const text = await readIfExists(path);
   if (text === undefined) return undefined;
-  try {
-    const value: unknown = JSON.parse(text);
-    if (isValid(value)) return value;
-  } catch {
-    // Damaged either way: reported below.
-  }
+  const value = parseJson(text);
+  if (isValid(value)) return value;
   throw new WizardError('state', t`${path} is damaged.`, {
     why: t`It is not what etcd-wizard writes; it may have been cut off by a full disk or edited by hand.`,
     next: [

@@ -2,8 +2,10 @@
  * What the cluster and its hosts were like when it was last proved healthy, so that the doctor can tell what has changed since. An
  * extra: without a usable file, or on a full disk, everything else works.
  */
+
 import * as z from 'zod';
-import { readIfExists, writeAtomic } from './files.ts';
+import { parseJson } from '../base/objects.ts';
+import { readIfExists, writeJson } from './files.ts';
 
 const texts = z.record(z.string(), z.string());
 
@@ -56,15 +58,12 @@ export class LastHealthy {
   }
 
   async read(): Promise<HealthyCluster | undefined> {
-    try {
-      return schema.parse(JSON.parse((await readIfExists(this.#path)) ?? ''));
-    } catch {
-      return undefined;
-    }
+    const text = await readIfExists(this.#path).catch(() => undefined);
+    return schema.safeParse(parseJson(text ?? '')).data;
   }
 
   async save(cluster: HealthyCluster): Promise<void> {
-    await writeAtomic(this.#path, `${JSON.stringify(cluster)}\n`, 0o600).catch(() => undefined);
+    await writeJson(this.#path, cluster).catch(() => undefined);
   }
 
   /** Records that all members still answer. */

@@ -5,10 +5,10 @@ import { t } from '../base/language.ts';
 import { isObject } from '../base/objects.ts';
 import { nameProgram } from '../base/program-name.ts';
 import { sha256 } from '../base/sha256.ts';
-import { formatMoment } from '../etcd/snapshot-file.ts';
+import { formatMoment } from '../base/time.ts';
 import type { Profile } from '../profile/schema.ts';
 import type { ClusterState } from './cluster.ts';
-import { readJson, writeAtomic } from './files.ts';
+import { readJson, writeJson } from './files.ts';
 
 interface LastPack {
   /** Epoch milliseconds. */
@@ -40,7 +40,7 @@ async function computeDigest(state: ClusterState, profile: Profile): Promise<str
 
 export async function recordPack(state: ClusterState, profile: Profile, how: Pick<LastPack, 'isImported'> = {}) {
   const pack: LastPack = { at: Date.now(), digest: await computeDigest(state, profile), ...how };
-  await writeAtomic(getPath(state), `${JSON.stringify(pack)}\n`, 0o600);
+  await writeJson(getPath(state), pack);
 }
 
 export const formatExportCommand = (profileArg: string): string =>
@@ -54,5 +54,5 @@ export async function describeOutdatedPack(
 ): Promise<string | undefined> {
   const pack = await readLastPack(state);
   if (pack === undefined || pack.digest === (await computeDigest(state, profile))) return undefined;
-  return t`The pack from ${formatMoment(new Date(pack.at))} is out of date: settings, certificates or secrets have changed since. Export a new one: ${formatExportCommand(profileArg)}`;
+  return t`The pack from ${formatMoment(pack.at)} is out of date: settings, certificates or secrets have changed since. Export a new one: ${formatExportCommand(profileArg)}`;
 }

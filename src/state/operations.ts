@@ -3,7 +3,7 @@
 import { isObject } from '../base/objects.ts';
 import type { UnfinishedOperation } from '../plan/controller-state.ts';
 import type { RunContext } from '../plan/interaction.ts';
-import { readJson, writeAtomic } from './files.ts';
+import { readJson, writeJson } from './files.ts';
 
 /** Entries of later versions may have more fields. */
 const isList = (value: unknown): value is UnfinishedOperation[] =>
@@ -60,7 +60,7 @@ export class OperationsFile {
   }
 
   #save(operations: readonly UnfinishedOperation[]): Promise<void> {
-    return writeAtomic(this.#path, `${JSON.stringify(operations, null, 2)}\n`, 0o600);
+    return writeJson(this.#path, operations, 2);
   }
 }
 

@@ -18,12 +18,8 @@ export class DraftStore {
   }
 
   /** Undefined without a usable draft; a damaged one is ignored. */
-  async load(): Promise<WizardDraft | undefined> {
-    try {
-      return await readJson(this.path, isDraft);
-    } catch {
-      return undefined;
-    }
+  load(): Promise<WizardDraft | undefined> {
+    return readJson(this.path, isDraft).catch(() => undefined);
   }
 
   /** Undefined deletes the draft. @throws WizardError `state` */

@@ -1,5 +1,7 @@
 /** Fault tolerance: how many members may fail, and which zones. */
+
 import { formatAlternatives } from '../base/format.ts';
+import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import { getQuorum } from '../etcd/members.ts';
 import type { HostAnswer } from './types.ts';
@@ -21,14 +23,10 @@ export const describeEvenCount = (members: number): string | undefined =>
 
 /** Zones whose loss breaks the quorum. Needs at least three members, each with a zone. */
 export function findCriticalZones(hosts: readonly Zoned[]): string[] {
-  const zones = new Map<string, number>();
-  for (const { zone } of hosts) {
-    if (zone === undefined) return [];
-    zones.set(zone, (zones.get(zone) ?? 0) + 1);
-  }
-  return hosts.length < 3
-    ? []
-    : [...zones].filter(([, count]) => hosts.length - count < getQuorum(hosts.length)).map(([zone]) => zone);
+  if (hosts.length < 3 || hosts.some(({ zone }) => zone === undefined)) return [];
+  return [...groupBy(hosts, ({ zone = '' }) => zone)]
+    .filter(([, members]) => hosts.length - members.length < getQuorum(hosts.length))
+    .map(([zone]) => zone);
 }
 
 /** Undefined if no member has a zone or no member may fail. */

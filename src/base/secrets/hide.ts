@@ -42,11 +42,6 @@ export const hasSecret = (text: string): boolean => hideSecrets(text) !== text;
 export const hideInLines = (lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : hideSecrets(lines.join('\n')).split('\n');
 
-/** Plain data with secrets left out of each text. */
-export function hideInData<T>(value: T): T {
-  return JSON.parse(JSON.stringify(value, hideInValue)) as T;
-}
-
 /** For `JSON.stringify`. */
 export const hideInValue = (_key: string, value: unknown): unknown =>
   typeof value === 'string' ? hideSecrets(value) : value;

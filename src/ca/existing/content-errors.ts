@@ -15,10 +15,6 @@ export interface Content extends Omit<PkiFile, 'certificates' | 'pkcs12Files'> {
   certificates: Certificate[];
 }
 
-export const removeDuplicates = (certificates: readonly Certificate[]): Certificate[] => [
-  ...new Map(certificates.map((each) => [each.info.fingerprint, each])).values(),
-];
-
 const formatOther = ({ others: [other] }: Content): string => (other === undefined ? '' : t` but ${other}`);
 
 export function createNoCertificateError(

@@ -8,6 +8,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quotePath } from '../../base/quote.ts';
+import { formatDay } from '../../base/time.ts';
 import type { Certificate } from '../../pki/certificate.ts';
 import { countDaysLeft, getValidity } from '../../pki/expiry.ts';
 import { findConstraintViolation } from '../../pki/name-constraints.ts';
@@ -173,7 +174,6 @@ const checkCriticalExtensions: Rule = (input) =>
         },
   );
 
-const formatDay = (moment: number): string => new Date(moment).toISOString().slice(0, 10);
 const formatMinute = (moment: number): string => `${new Date(moment).toISOString().slice(0, 16)}Z`;
 
 const checkDates: Rule = ({ ca, chain, due, now, hosts }) => {

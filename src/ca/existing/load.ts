@@ -6,7 +6,7 @@ import { WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quotePath } from '../../base/quote.ts';
-import { type Certificate, parseCertificate } from '../../pki/certificate.ts';
+import { type Certificate, parseCertificate, uniqueCertificates } from '../../pki/certificate.ts';
 import { findLowestCa, orderChain } from '../../pki/chain-order.ts';
 import { derivePublicKey } from '../../pki/keys.ts';
 import { openPkcs12 } from '../../pki/pkcs12-reader.ts';
@@ -17,13 +17,7 @@ import type { PreflightFinding } from '../../plan/finding.ts';
 import { note } from '../../plan/finding.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { AskPassphrase } from '../own.ts';
-import {
-  type Content,
-  createNoCertificateError,
-  createNoKeyError,
-  evaluateChainFile,
-  removeDuplicates,
-} from './content-errors.ts';
+import { type Content, createNoCertificateError, createNoKeyError, evaluateChainFile } from './content-errors.ts';
 import {
   type CaFile,
   createFileError,
@@ -95,7 +89,7 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
   // A CA that was renewed with its key has several certificates.
   const isSameCa = ({ info, rawSubject }: Certificate) =>
     info.publicKey === ca.info.publicKey && rawSubject.equals(ca.rawSubject);
-  const unrelated = removeDuplicates(candidates).filter(
+  const unrelated = uniqueCertificates(candidates).filter(
     (each) => each.info.isCa && !isSameCa(each) && !ordered.chain.includes(each),
   );
   if (unrelated.length > 0)
@@ -107,7 +101,7 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
       }),
     );
   if (chainFile && above)
-    findings.push(...evaluateChainFile(chainFile, removeDuplicates(above.certificates), ca, ordered));
+    findings.push(...evaluateChainFile(chainFile, uniqueCertificates(above.certificates), ca, ordered));
   if (ordered.chain.length > 0) checks.push(t`Above it: ${formatList(ordered.chain.map(formatCertificateName))}.`);
   return { ca, key, chain: ordered.chain, findings, checks };
 }
@@ -156,7 +150,7 @@ function matchKey(
   const [pair] = pairs.toSorted((a, b) => Number(b.ca.info.isCa) - Number(a.ca.info.isCa));
   if (pair) return pair;
   throw createFileError(keyFile, 'ca-key-mismatch', {
-    what: t`The key in ${formatFileName(keyFile)} does not belong to ${formatList(removeDuplicates(candidates).map(formatCertificateName))}.`,
+    what: t`The key in ${formatFileName(keyFile)} does not belong to ${formatList(uniqueCertificates(candidates).map(formatCertificateName))}.`,
     why: t`The public key in the certificate is a different one, so clients would refuse what this key signs.`,
     remedy: [
       t`Take certificate and key from the same place. Both commands print the same for a pair:`,

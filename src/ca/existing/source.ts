@@ -4,6 +4,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { DAY_MS, formatDay } from '../../base/time.ts';
 import { createIntermediate } from '../../pki/ca.ts';
 import { inspectCertificate, parseCertificates, toCertificatePem } from '../../pki/certificate.ts';
 import { formatCertificateName } from '../../pki/problems.ts';
@@ -190,8 +191,8 @@ function capOwnDays(
 
 function listChecks({ ca, key, chain }: ExistingCa, now: number): string[] {
   const { info } = ca;
-  const years = Math.floor((info.notAfter - now) / (365.25 * 86_400_000));
-  const end = new Date(info.notAfter).toISOString().slice(0, 10);
+  const years = Math.floor((info.notAfter - now) / (365.25 * DAY_MS));
+  const end = formatDay(info.notAfter);
   return [
     t`${formatCertificateName(ca)} is a CA (${info.publicKeyAlgorithm}), valid until ${end}${years > 0 ? t`, ${formatCount(years, 'year')} from now` : ''}.`,
     ...(key === undefined ? [] : [t`etcd would accept what it signs: verified with trial certificates in memory.`]),

@@ -2,7 +2,7 @@
 
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
-import { WizardError } from '../../base/errors.ts';
+import { createInterruptedError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { pause } from '../../base/parallel.ts';
 import { registerSecret } from '../../base/secrets/known.ts';
@@ -169,7 +169,7 @@ export class VaultClient {
     const { now } = this.#options;
     const signal = options.isFinal ? AbortSignal.timeout(REVOKE_TIMEOUT_MS) : this.#options.signal;
     const timeouts = { ...TIMEOUTS, ...this.#options.timeouts };
-    if (signal.aborted) throw interrupted();
+    if (signal.aborted) throw createInterruptedError();
     registerSecrets(options);
     this.#agent ??= this.#open();
     const agent = await this.#agent;
@@ -182,7 +182,7 @@ export class VaultClient {
       );
       return parseResponse(url, received, began, now());
     } catch (thrown) {
-      if (signal.aborted) throw interrupted();
+      if (signal.aborted) throw createInterruptedError();
       throw await toConnectionError(
         thrown instanceof StaleConnectionError ? thrown.cause : thrown,
         url,
@@ -217,5 +217,3 @@ export class VaultClient {
 function registerSecrets({ token, body }: RequestOptions): void {
   for (const each of [token, body?.password, body?.secret_id]) if (typeof each === 'string') registerSecret(each);
 }
-
-const interrupted = (): WizardError => new WizardError('interrupted', 'Interrupted.');

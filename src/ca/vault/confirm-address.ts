@@ -3,13 +3,13 @@
  * same applies to the CA file of the profile: with a CA of its own choice it could make an attacker's server look trusted.
  */
 
-import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { t } from '../../base/language.ts';
 import { isObject } from '../../base/objects.ts';
+import { sha256 } from '../../base/sha256.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { formatVaultVariables } from '../../plan/vault-environment.ts';
-import { readJson, writeAtomic } from '../../state/files.ts';
+import { readJson, writeJson } from '../../state/files.ts';
 import { VaultError } from './errors.ts';
 import { readTrustedCas } from './trusted-cas.ts';
 
@@ -43,12 +43,9 @@ const isConfirmed = (value: unknown): value is Confirmed =>
  */
 export async function confirmAddress(options: ConfirmOptions): Promise<void> {
   const { origin, caFile, what, folder, environment, interaction, now } = options;
-  const hashCas = async (file: string) =>
-    createHash('sha256')
-      .update((await readTrustedCas(file, now())).join('\n'))
-      .digest('hex');
+  const hashCas = async (file: string) => sha256((await readTrustedCas(file, now())).join('\n'));
   const ca = caFile === undefined ? undefined : await hashCas(caFile);
-  if (parseOrigin(environment.VAULT_ADDR) === origin) {
+  if (URL.parse(environment.VAULT_ADDR ?? '')?.origin === origin) {
     const given = environment.VAULT_CACERT;
     if (ca === undefined || (given !== undefined && given !== '' && (await hashCas(given)) === ca)) return;
   }
@@ -63,18 +60,5 @@ export async function confirmAddress(options: ConfirmOptions): Promise<void> {
         t`If it is, confirm it, or set it in the environment: ${formatVaultVariables(origin, caFile)}`,
       ],
     });
-  await writeAtomic(
-    path,
-    `${JSON.stringify({ origin, ...(ca !== undefined && { ca }) } satisfies Confirmed)}\n`,
-    0o600,
-  );
-}
-
-/** Undefined for an invalid URL. */
-function parseOrigin(address: string | undefined): string | undefined {
-  try {
-    return address === undefined ? undefined : new URL(address).origin;
-  } catch {
-    return undefined;
-  }
+  await writeJson(path, { origin, ...(ca !== undefined && { ca }) } satisfies Confirmed);
 }

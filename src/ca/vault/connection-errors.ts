@@ -6,9 +6,11 @@ import { connect } from 'node:tls';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { formatLookup, listMissingPermissions } from '../../base/system.ts';
+import { formatMoment } from '../../base/time.ts';
 import { getPort } from '../../etcd/members.ts';
 import { toDialError } from '../../hosts/dial.ts';
 import type { DialError } from '../../hosts/transport.ts';
+import { stripBrackets } from '../../pki/hostname.ts';
 import { VaultError, type VaultKind } from './errors.ts';
 
 /** Milliseconds for fetching a certificate that was refused. */
@@ -45,7 +47,7 @@ export const createNotVaultError = (url: URL, why: string): VaultError =>
   });
 
 const healthCommand = ({ origin }: URL): string => `curl -sS -m 5 ${origin}/v1/sys/health`;
-const getHost = (url: URL): string => url.hostname.replace(/^\[|\]$/g, '');
+const getHost = (url: URL): string => stripBrackets(url.hostname);
 
 /** DNS, routing and TCP. */
 function explainRoute(reason: DialError['reason'], message: string, url: URL): Explanation | undefined {
@@ -113,7 +115,7 @@ async function explainCertificate(
     return [
       kind,
       `${what} ${kind === 'tls-expired' ? t`has expired` : t`is not valid yet`}.`,
-      t`${why} This machine’s clock says ${formatMinute(Date.now())}.`,
+      t`${why} This machine’s clock says ${formatMoment(Date.now())}.`,
       [t`If the clock is wrong, set it. Else renew the certificate, or the CA above it, and reload Vault:`, RELOAD],
     ];
   if (kind === 'tls-name')
@@ -155,7 +157,7 @@ function describeCertificate(certificate: X509Certificate, isSelfSigned: boolean
   return [
     isSelfSigned ? t`It is self-signed` : t`It was signed by "${signer}"`,
     t`, is for ${cleanLine(subjectAltName).slice(0, 400)}`,
-    t`, valid from ${formatMinute(validFrom)} until ${formatMinute(validTo)}`,
+    t`, valid from ${formatMoment(validFrom)} until ${formatMoment(validTo)}`,
     t`; its fingerprint is SHA256:${fingerprint256}.`,
   ].join('');
 }
@@ -212,6 +214,3 @@ function fetchCertificate(url: URL): Promise<X509Certificate | undefined> {
     socket.once('error', () => finish());
   });
 }
-
-const formatMinute = (moment: string | number): string =>
-  `${new Date(moment).toISOString().slice(0, 16).replace('T', ' ')} UTC`;

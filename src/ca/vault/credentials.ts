@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { WizardError } from '../../base/errors.ts';
-import { formatList } from '../../base/format.ts';
+import { capitalize, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { type RegularFile, readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
@@ -56,7 +56,7 @@ export async function promptCredential(
   { profile, origin, interaction }: CredentialSources,
 ): Promise<Credential> {
   const { kind, noun } = SECRETS[identity.auth];
-  const what = `${noun.charAt(0).toUpperCase()}${noun.slice(1)}`;
+  const what = capitalize(noun);
   const prompt =
     identity.name === undefined
       ? t`${what} for Vault at ${origin}`

@@ -1,6 +1,7 @@
 /** Finds what a role would refuse, with the setting that changes it. Pure. */
 
 import { cleanLine } from '../../base/clean.ts';
+import { SECONDS_PER_DAY } from '../../base/duration.ts';
 import { formatCount, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -34,8 +35,6 @@ interface Mismatch {
   /** Why that matters, where the settings alone do not tell. */
   reason?: string;
 }
-
-const DAY = 86_400;
 
 /** @param leaves certificates that this role is to sign */
 export function evaluateRole(role: Role, leaves: readonly LeafSpec[], limits: Limits): RoleReport {
@@ -243,7 +242,7 @@ export function selectKeyAlgorithm(role: Role, wanted: KeyAlgorithm): KeyAlgorit
 function getMaxDays(role: Role, { maxLease, now }: Limits): number {
   const notAfter = role.text('not_after');
   // A fixed end overrides all other limits.
-  if (notAfter !== '') return Math.max(0, Date.parse(notAfter) - now) / 1000 / DAY;
+  if (notAfter !== '') return Math.max(0, Date.parse(notAfter) - now) / 1000 / SECONDS_PER_DAY;
   // A role’s max_ttl overrides the mount’s, even where it is longer (cert_util.go, getCertificateNotAfter).
-  return (role.number('max_ttl') || maxLease) / DAY;
+  return (role.number('max_ttl') || maxLease) / SECONDS_PER_DAY;
 }

@@ -3,7 +3,7 @@
 import { type Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { t } from '../../base/language.ts';
-import { isObject } from '../../base/objects.ts';
+import { isObject, parseJson } from '../../base/objects.ts';
 import { createNotVaultError } from './connection-errors.ts';
 import { type RequestContext, VaultError } from './errors.ts';
 import { getStrings, type VaultResponse } from './response.ts';
@@ -124,12 +124,7 @@ export function parseResponse(
     ...(typeof index === 'string' && { index }),
   };
   if (text.trim() === '') return base;
-  let body: unknown;
-  try {
-    body = JSON.parse(text);
-  } catch {
-    // Reported below.
-  }
+  const body = parseJson(text);
   if (!isObject(body)) throw createNotVaultError(url, t`It answered ${status} with text that is not JSON.`);
   return {
     ...base,

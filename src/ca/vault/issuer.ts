@@ -4,6 +4,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { asWizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { formatDay } from '../../base/time.ts';
 import { type Certificate, parseCertificates, parseChain, toCertificatePem } from '../../pki/certificate.ts';
 import { orderChain } from '../../pki/chain-order.ts';
 import { formatCertificateName } from '../../pki/problems.ts';
@@ -134,7 +135,7 @@ export function evaluateIssuers(
   const findings = evaluateCa({ ca, chain, intermediate: false, due, certFile: '', hosts: [], now }).map((finding) =>
     finding.id === 'ca-ends-early' ? finding : { ...finding, remedy },
   );
-  const end = new Date(ca.info.notAfter).toISOString().slice(0, 10);
+  const end = formatDay(ca.info.notAfter);
   return {
     findings,
     anchors: { client: toCertificatePem(ca) },

@@ -1,7 +1,7 @@
 /** Logs in to Vault: each identity once, prompts one after the other, with a few retries. */
 
 import { cleanLine } from '../../base/clean.ts';
-import { WizardError } from '../../base/errors.ts';
+import { createInterruptedError, type WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { VaultClient } from './client.ts';
@@ -38,7 +38,7 @@ export class Logins {
   open(identity: Identity): Promise<VaultSession> {
     const known = this.#sessions.get(identity.key);
     if (known !== undefined) return known;
-    if (this.#closed) return Promise.reject(new WizardError('interrupted', 'Interrupted.'));
+    if (this.#closed) return Promise.reject(createInterruptedError());
     const opening = this.#open(identity);
     this.#sessions.set(identity.key, opening);
     // The user may correct the cause and try again.

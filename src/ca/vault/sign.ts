@@ -4,6 +4,7 @@ import { cleanLine } from '../../base/clean.ts';
 import { asWizardError } from '../../base/errors.ts';
 import { formatDuration } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import { DAY_MS } from '../../base/time.ts';
 import { type Certificate, parseCertificates, parseChain, toCertificatePem } from '../../pki/certificate.ts';
 import { orderChain } from '../../pki/chain-order.ts';
 import { createCsr } from '../../pki/leaf.ts';
@@ -29,7 +30,6 @@ export interface SignOptions {
   now(): number;
 }
 
-const DAY = 86_400_000;
 /** Distance to the CA’s end, milliseconds: the request takes some seconds, and clocks differ. */
 const MARGIN = 300_000;
 
@@ -37,7 +37,7 @@ const MARGIN = 300_000;
 export async function signLeaf(spec: LeafSpec, options: SignOptions): Promise<IssuedLeaf> {
   const { session, mount, role, anchor, hasFixedEnd, now } = options;
   const { csrPem, keyPem } = await createCsr(spec);
-  const validity = Math.min(spec.validityDays * DAY, anchor.info.notAfter - now() - MARGIN);
+  const validity = Math.min(spec.validityDays * DAY_MS, anchor.info.notAfter - now() - MARGIN);
   const request = {
     method: 'POST',
     path: buildPath(mount, 'sign', role),

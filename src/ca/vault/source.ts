@@ -1,7 +1,7 @@
 /** Vault as the CA: logs in only when something has to be signed, and never sends a key. */
 
 import { cleanLine } from '../../base/clean.ts';
-import { WizardError } from '../../base/errors.ts';
+import { createInterruptedError, WizardError } from '../../base/errors.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
@@ -190,7 +190,7 @@ class VaultSource implements CertificateAuthority {
     let failed = false;
     return mapWithKeyThreads(assignments, async (assignment) => {
       // One failure ends the run, so the remaining certificates would be unused.
-      if (failed) throw new WizardError('interrupted', 'Interrupted.');
+      if (failed) throw createInterruptedError();
       const identity = identities.find(({ subjects }) => subjects.includes(assignment.subject));
       if (identity === undefined) throw new WizardError('bug', t`No identity signs ${assignment.leaf.id}.`);
       const sign = (session: VaultSession) =>

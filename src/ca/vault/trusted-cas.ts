@@ -2,6 +2,7 @@
 
 import { t } from '../../base/language.ts';
 import { explainFileError, readRegularFile } from '../../base/regular-file.ts';
+import { formatDay } from '../../base/time.ts';
 import { type Certificate, parseCertificates, toCertificatePem } from '../../pki/certificate.ts';
 import { getValidity } from '../../pki/expiry.ts';
 import { expandHome } from '../../state/paths.ts';
@@ -32,9 +33,6 @@ export async function readTrustedCas(path: string, now: number): Promise<string[
   }
   const [first, ...others] = certificates;
   if (first !== undefined && others.length === 0 && getValidity(first.info, now) === 'expired')
-    throw createFileError(
-      t`The certificate in it expired on ${new Date(first.info.notAfter).toISOString().slice(0, 10)}.`,
-      [],
-    );
+    throw createFileError(t`The certificate in it expired on ${formatDay(first.info.notAfter)}.`, []);
   return certificates.map((each) => toCertificatePem(each).trim());
 }

@@ -1,7 +1,8 @@
 /** The checks of the way to etcd: TCP, TLS or plain HTTP, client or peer port. */
+import { capitalize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { ClientTest, Probe } from './evidence.ts';
-import { type Check, capitalize, type Failure, fixServer, formatAddress, isSecure, type Remedy } from './failure.ts';
+import { type Check, type Failure, fixServer, formatAddress, isSecure, type Remedy } from './failure.ts';
 import { provideCa, provideCertificate } from './right-files.ts';
 
 export const checkTcp: Check = (test, probe) => {
@@ -76,8 +77,8 @@ export const checkProtocol: Check = (test, probe) => {
   };
 };
 
-const parsePort = (url = ''): number => (URL.canParse(url) ? Number(new URL(url).port) : 0);
-const getHost = (url: string): string => (URL.canParse(url) ? new URL(url).hostname : '');
+const parsePort = (url = ''): number => Number(URL.parse(url)?.port ?? 0);
+const getHost = (url: string): string => URL.parse(url)?.hostname ?? '';
 
 /** The client port of the member with this peer port. The host may be an alias, so the port alone can decide. */
 function findClientPort({ cluster }: ClientTest, { peers, endpoint: { url } }: Probe): number | undefined {

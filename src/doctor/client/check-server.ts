@@ -1,7 +1,9 @@
 /** The checks that a client makes of etcd's certificate: chain, dates and name. */
+
 import { formatDuration, formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
+import { formatMoment } from '../../base/time.ts';
 import { parseCertificates } from '../../pki/certificate.ts';
 import { getValidity } from '../../pki/expiry.ts';
 import { decodePemBlocks } from '../../pki/go-pem.ts';
@@ -15,7 +17,6 @@ import {
   choosePath,
   type Failure,
   fixServer,
-  formatMoment,
   isSecure,
   isUnread,
   type Remedy,

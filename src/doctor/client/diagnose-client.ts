@@ -1,15 +1,17 @@
 /** Runs the ordered checks on what was measured with a client's settings. For each endpoint, the first failure is the answer. */
+
 import { cleanLine } from '../../base/clean.ts';
+import { capitalize } from '../../base/format.ts';
 import { groupBy } from '../../base/group.ts';
 import { t } from '../../base/language.ts';
-import { unique } from '../../base/unique.ts';
+import { unique, uniqueBy } from '../../base/unique.ts';
 import type { Cause, ClientSummary, Diagnosis, Edit, Finding } from '../types.ts';
 import { checkAccepted, checkDates, checkLimits, checkRequest } from './check-access.ts';
 import { checkKey, checkReadable, checkRoles } from './check-files.ts';
 import { checkClientPort, checkProtocol, checkTcp } from './check-port.ts';
 import { checkChain, checkName } from './check-server.ts';
 import { type ClientTest, FILE_ROLES, type Probe } from './evidence.ts';
-import { type Check, capitalize, type Failure, fixServer, formatAddress, ROLE_NAMES } from './failure.ts';
+import { type Check, type Failure, fixServer, formatAddress, ROLE_NAMES } from './failure.ts';
 import type { ClientChange } from './types.ts';
 
 const CHECKS: readonly { id: string; title: string; run: Check }[] = [
@@ -175,9 +177,7 @@ function summarize({ config, host, file }: ClientTest, outcomes: readonly Outcom
     ...(host && { host }),
     ...(file && { file: cleanLine(file) }),
     endpoints: unique(outcomes.map(({ probe }) => cleanLine(probe.endpoint.url))),
-    settings: [...new Map(settings.map((each) => [JSON.stringify(each), each])).values()].toSorted(
-      (a, b) => a.line - b.line,
-    ),
+    settings: uniqueBy(settings, (each) => JSON.stringify(each)).toSorted((a, b) => a.line - b.line),
     assumptions: assumptions.map(cleanLine),
     checks: CHECKS.filter(({ id }) => outcomes.some(({ irrelevant }) => !irrelevant.includes(id))).map(
       ({ id, title }) => ({ id, title, state: getState(id) }),

@@ -52,11 +52,6 @@ export const isUnread = ({ unread = [] }: ClientConfig, ...roles: ClientFileRole
 /** The Common Name of a subject or issuer, else all of it. */
 export const shortenName = (name: string): string => /(?:^|, ?)CN=((?:\\.|[^,])+)/.exec(name)?.[1] ?? name;
 
-export const capitalize = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
-
-export const formatMoment = (moment: number): string =>
-  `${new Date(moment).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
-
 export const hasUsage = ({ extendedKeyUsage: usages = [] }: CertificateInfo, usage: string): boolean =>
   usages.length === 0 || usages.includes(usage) || usages.includes('anyExtendedKeyUsage');
 

@@ -5,6 +5,7 @@
 
 import type { Duplex } from 'node:stream';
 import { cleanLine } from '../../base/clean.ts';
+import { getErrorCode } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { unlessAborted } from '../../base/parallel.ts';
 import {
@@ -16,7 +17,6 @@ import {
   TIMEOUTS,
   type Timeouts,
 } from '../../etcd-client/connect.ts';
-import { codeOf } from '../../etcd-client/failure.ts';
 import type { DialEvidence } from '../evidence.ts';
 import type { DialCredentials } from './client.ts';
 import { isHttp2Frame, queryEtcd } from './exchange.ts';
@@ -174,7 +174,7 @@ class PortInspection {
       const answers = await queryEtcd(socket, this.#address, this.#target.port, this.#timeouts.request).catch(
         (error: unknown) => ({
           stage: 'http' as const,
-          code: codeOf(error),
+          code: getErrorCode(error),
           said: this.#describe(t`did not finish its answer`),
         }),
       );

@@ -1,9 +1,11 @@
 /** Queries etcd's HTTP endpoints over an open connection, with limits on time and size. */
+
 import { once } from 'node:events';
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, type RequestOptions, request } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { getErrorCode } from '../../base/errors.ts';
+import { parseJson } from '../../base/objects.ts';
 import { unlessAborted } from '../../base/parallel.ts';
-import { codeOf } from '../../etcd-client/failure.ts';
 import type { DialAnswers, DialEvidence } from '../evidence.ts';
 
 interface Answer {
@@ -42,7 +44,7 @@ export async function queryEtcd(
       await ask(...parts).catch((error: unknown) => ({
         status: 0,
         headers: {},
-        body: codeOf(error) === 'ETIMEDOUT' ? '' : codeOf(error),
+        body: getErrorCode(error) === 'ETIMEDOUT' ? '' : getErrorCode(error),
       }));
     const etcd: DialAnswers = port === 'peer' ? parseMembers(first) : parseVersion(first);
     if (port === 'client') {
@@ -99,7 +101,7 @@ function createAgent(socket: Duplex): Agent {
  */
 function isHttp2Error(error: unknown): boolean {
   const { rawPacket } = error as { rawPacket?: unknown };
-  return codeOf(error).startsWith('HPE_') && Buffer.isBuffer(rawPacket) && isHttp2Frame(rawPacket);
+  return getErrorCode(error).startsWith('HPE_') && Buffer.isBuffer(rawPacket) && isHttp2Frame(rawPacket);
 }
 
 /** Checks the frame's type and stream. */
@@ -121,7 +123,7 @@ async function sendRequest(target: RequestOptions, timeoutMs: number, content = 
         if (body.length > MAX_BODY_BYTES) throw { code: 'ERR_TOO_LARGE' };
       }
     } catch (error) {
-      throw codeOf(error) === 'ECONNRESET' ? { code: 'ERR_CUT_OFF' } : error;
+      throw getErrorCode(error) === 'ECONNRESET' ? { code: 'ERR_CUT_OFF' } : error;
     }
     return { status: incoming.statusCode ?? 0, headers: incoming.headers, body };
   };
@@ -135,13 +137,8 @@ async function sendRequest(target: RequestOptions, timeoutMs: number, content = 
 
 /** Parses a JSON object; `{}` for anything else. */
 export function parseFields(body: string): Record<string, unknown> {
-  try {
-    const value: unknown = JSON.parse(body);
-    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
-  } catch {
-    // Not etcd, or not JSON.
-    return {};
-  }
+  const value = parseJson(body);
+  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
 }
 const toText = (value: unknown): string => (typeof value === 'string' ? value.slice(0, 500) : '');
 

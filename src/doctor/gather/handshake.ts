@@ -1,8 +1,10 @@
 /** Runs a TLS handshake and records both sides' results, then sends a request: only an answer proves access. */
+
 import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
+import { getErrorCode } from '../../base/errors.ts';
 import { type Address, openTls, type Secured, secureContextOf, type Timeouts } from '../../etcd-client/connect.ts';
-import { codeOf, EndpointError, httpFailure, tlsFailure } from '../../etcd-client/failure.ts';
+import { EndpointError, httpFailure, tlsFailure } from '../../etcd-client/failure.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
 import type { DialEvidence } from '../evidence.ts';
 import { queryEtcd } from './exchange.ts';
@@ -106,7 +108,7 @@ async function tryOnce(
     if (over) throw secured.ending ?? { code: 'ECONNRESET' };
     return { ...found, ...(await queryEtcd(socket, address, port, timeouts.request)) };
   } catch (error) {
-    const code = codeOf(error);
+    const code = getErrorCode(error);
     if (/^(?:ETIMEDOUT|ERR_TOO_LARGE|ERR_CUT_OFF|HPE_.*)$/.test(code))
       return { ...found, ...toFailure(httpFailure(error, address.host)) };
     const failure = tlsFailure(secured.ending ?? error, { host: address.host, clientCertificate, finished: true });

@@ -1,5 +1,6 @@
 /** Builds the questions for the host script that inspects etcd's files and logs. */
 
+import { uniqueBy } from '../../base/unique.ts';
 import { type EtcdInstance, type FileLocation, getSetting, isConflicting } from '../../hosts/discovery/instances.ts';
 import type { Discovery } from '../../hosts/discovery/types.ts';
 import type { FileRole } from '../evidence.ts';
@@ -88,7 +89,7 @@ function listFileQuestions(etcd: EtcdInstance): Question[] {
   const files = listFiles(etcd).map(({ place, secret }) => asked(secret ? 'key' : 'public', place));
   const folders = ['data-dir', 'wal-dir'].flatMap((flag) => locateSetting(etcd, flag) ?? []);
   const all = [...files, ...folders.map((place) => asked('data', place))];
-  return [...new Map(all.map((each) => [each.join('\t'), each])).values()];
+  return uniqueBy(all, (each) => each.join('\t'));
 }
 
 export const listFiles = (etcd: EtcdInstance) =>

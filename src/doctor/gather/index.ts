@@ -1,7 +1,7 @@
 /** Gathers all evidence in one read-only pass: files and names of this computer, ports, and hosts over SSH. */
 
 import { cleanLine } from '../../base/clean.ts';
-import { asWizardError, WizardError } from '../../base/errors.ts';
+import { asWizardError, createInterruptedError, WizardError } from '../../base/errors.ts';
 import type { FactQuestions } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
 import { unlessAborted } from '../../base/parallel.ts';
@@ -146,7 +146,7 @@ const createCheckRunner =
       request.emit({ host, check, state: 'done' });
       return found;
     } catch (thrown) {
-      if (request.signal.aborted) throw new WizardError('interrupted', 'Interrupted.', { cause: thrown });
+      if (request.signal.aborted) throw createInterruptedError({ cause: thrown });
       const seconds = Math.round((late.aborted ? limitMs : request.limitMs) / 1000);
       const said = host === THIS_COMPUTER ? t`not finished` : t`no answer`;
       const what = until.aborted ? t`${said} within ${seconds} s` : asWizardError(thrown).message;

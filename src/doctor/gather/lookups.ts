@@ -2,11 +2,11 @@
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
+import { getErrorCode } from '../../base/errors.ts';
 import type { FactQuestions, HostFacts } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
 import { forEachHost, unlessAborted } from '../../base/parallel.ts';
 import { unique } from '../../base/unique.ts';
-import { codeOf } from '../../etcd-client/failure.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
 import { parseIp } from '../../pki/ip.ts';
 import type { DialEvidence, LookupEvidence, MemberEvidence } from '../evidence.ts';
@@ -109,7 +109,7 @@ async function resolveName(name: string, timeoutMs: number): Promise<Pick<Lookup
     const found = await unlessAborted(lookup(name, { all: true }), AbortSignal.timeout(timeoutMs));
     return { addresses: [...new Set(found.map(({ address }) => address))] };
   } catch (error) {
-    const code = codeOf(error);
+    const code = getErrorCode(error);
     const isLate = error instanceof Error && error.name === 'TimeoutError';
     const failed = isLate || code === 'EAI_AGAIN' ? t`no answer` : code === 'ENOTFOUND' ? 'NXDOMAIN' : code;
     return { addresses: [], failed: failed || String(error) };

@@ -1,7 +1,7 @@
 /** Samples each member's health, member list and alarms as a client. */
 
 import { unlessAborted } from '../../base/parallel.ts';
-import { EndpointError } from '../../etcd-client/failure.ts';
+import { ignoreEndpointError } from '../../etcd-client/failure.ts';
 import { isLeaderless, lookPastElection } from '../../health/election.ts';
 import { evaluateSamples, sampleLinks, withLinks } from '../../health/wait.ts';
 import type { Transport } from '../../hosts/transport.ts';
@@ -33,11 +33,12 @@ export function sampleMembers(
     const asked = healthy.length > 0 ? healthy : answering;
     // Samples list alarms of the whole cluster; only this call names the members.
     const alarming = links[samples.findIndex(({ failedAt, alarms }) => failedAt === undefined && alarms.length > 0)];
+    // etcd's users and roles may forbid these requests.
     const read = async () => {
-      const raised = await alarming?.client.alarms().catch(ignoreRefusal);
+      const raised = await alarming?.client.alarms().catch(ignoreEndpointError);
       const evidence = links.map(async ({ client, endpoint }, index): Promise<[string, SampleEvidence]> => {
         const sample = samples[index];
-        const list = sample && asked.includes(sample) ? await client.members().catch(ignoreRefusal) : undefined;
+        const list = sample && asked.includes(sample) ? await client.members().catch(ignoreEndpointError) : undefined;
         const kinds = raised?.flatMap(({ memberId, kind }) => (memberId === sample?.memberId ? [kind] : []));
         return [endpoint.name, { sample, memberList: list?.members, raised: kinds }];
       });
@@ -45,9 +46,4 @@ export function sampleMembers(
     };
     return await unlessAborted(read(), signal);
   });
-}
-
-/** etcd's user or role may forbid the request. */
-function ignoreRefusal(thrown: unknown): undefined {
-  if (!(thrown instanceof EndpointError)) throw thrown;
 }

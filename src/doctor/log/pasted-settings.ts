@@ -1,6 +1,7 @@
 /** Settings of etcd in a pasted text: a unit, an environment or configuration file, the arguments in a manifest, a typed command. */
 
 import { splitShellWords } from '../../base/shell-words.ts';
+import { uniqueBy } from '../../base/unique.ts';
 import { type EffectiveSetting, type LaunchInput, resolveSettings } from '../../etcd/effective-settings.ts';
 import { isBooleanFlag, isConfigKey, isFlagStart } from '../../etcd/known-flags.ts';
 import { getEtcdArguments } from '../../etcd/launch-config.ts';
@@ -169,5 +170,5 @@ export function readPastedMembers(rows: readonly string[], manager: Manager | un
       },
     ];
   });
-  return members.filter(({ name }, index) => members.findIndex((each) => each.name === name) === index);
+  return uniqueBy(members, ({ name }) => name);
 }

@@ -2,6 +2,7 @@
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
+import { createQueue } from '../../base/parallel.ts';
 import { parseYesNo } from '../../base/yes-no.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import type { Plan } from '../../plan/types.ts';
@@ -25,20 +26,15 @@ async function confirmPlan(prompter: Prompter, question: string, plan: Plan): Pr
 /** Hosts connect in parallel, but the user answers one prompt at a time. Prompts that flags answer do not get here. */
 export function createPlainInteraction(io: Parameters<typeof createPrompter>[0]): Interaction {
   const prompter = createPrompter(io);
-  let last: Promise<unknown> = Promise.resolve();
-  const inTurn = <T>(ask: () => Promise<T>): Promise<T> => {
-    const next = last.then(ask, ask);
-    last = next.catch(() => undefined);
-    return next;
-  };
+  const enqueue = createQueue();
   return {
     readsPlans: true,
     acceptPlan(plan, changed) {
       const question = changed === true ? t`The hosts have changed. Apply the new plan?` : t`Apply this plan?`;
-      return inTurn(() => confirmPlan(prompter, question, plan));
+      return enqueue(() => confirmPlan(prompter, question, plan));
     },
     typeName: (cluster, text) =>
-      inTurn(async () => {
+      enqueue(async () => {
         prompter.printText(text);
         for (;;) {
           const typed = await prompter.text(t`Type the cluster’s name to go on, or nothing to stop: `);
@@ -46,7 +42,7 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
         }
       }),
     acceptHostKey: ({ host, address, type, fingerprint }) =>
-      inTurn(() => {
+      enqueue(() => {
         const keyFile = `/etc/ssh/ssh_host_${/ecdsa|rsa/.exec(type)?.[0] ?? 'ed25519'}_key.pub`;
         prompter.print(
           '',
@@ -57,13 +53,13 @@ export function createPlainInteraction(io: Parameters<typeof createPrompter>[0])
         return prompter.confirm(t`Is it the right one?`, false);
       }),
     sendCredentials: ({ address, what, caFile }) =>
-      inTurn(() => {
+      enqueue(() => {
         prompter.printText(t`Only the profile names this address, and a profile may come from anywhere.`);
         if (caFile !== undefined) prompter.printText(t`It is believed by the CA in ${cleanLine(caFile)}.`);
         return prompter.confirm(t`May ${cleanLine(what)} be sent to ${cleanLine(address)}?`, false);
       }),
     secret(question) {
-      return inTurn(async () => {
+      return enqueue(async () => {
         if (question.retry) prompter.print(t`That was not accepted; once more.`);
         const typed = await prompter.secret(question.prompt.replace(/:?\s*$/, ':'));
         return typed === '' && !question.mayBeEmpty ? undefined : typed;

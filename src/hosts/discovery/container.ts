@@ -1,5 +1,6 @@
 /** Finds containers that run etcd, in the discovery script's template of `docker inspect` and `podman inspect`. */
 
+import { parseJson } from '../../base/objects.ts';
 import {
   getEtcdArguments,
   getField,
@@ -16,6 +17,7 @@ import type { ServiceManager } from './types.ts';
  * @param answer a JSON object, then one JSON string per line for each variable
  */
 export function parseContainer([tool = '', id = '', owner = '']: readonly string[], answer: string): ServiceManager[] {
+  // If it is truncated or missing, evidence comes from the process alone.
   const [about, ...variables] = answer.split('\n').map(parseJson);
   const field = (name: string): string => toText(getField(about, name));
   const command = [field('Path'), ...toArray(getField(about, 'Args')).map(toText)];
@@ -78,15 +80,6 @@ export function parseContainer([tool = '', id = '', owner = '']: readonly string
       mainPid: Number(field('Pid')) || undefined,
     },
   ];
-}
-
-function parseJson(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    // Truncated or missing: evidence then comes from the process alone.
-    return undefined;
-  }
 }
 
 /** Undefined if it shares the network of the host or another container. */

@@ -6,14 +6,14 @@
 
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { isObject } from '../../base/objects.ts';
+import { createQueue } from '../../base/parallel.ts';
 import { readRegularFile, UnreadableFileError } from '../../base/regular-file.ts';
 import { sha256 } from '../../base/sha256.ts';
 import type { LeafSpec } from '../../pki/types.ts';
 import type { RequestRecord } from '../../plan/controller-state.ts';
-import { readIfExists, readJson, writeAtomic } from '../files.ts';
+import { listFolder, readIfExists, readJson, writeAtomic, writeJson } from '../files.ts';
 import type { CaResponse } from './ca-response.ts';
 import { getRequestFile, renderRequestsReadme } from './readme.ts';
 
@@ -44,7 +44,8 @@ export class RequestFolder {
   readonly folder: string;
   readonly #clients: string;
   readonly #cluster: string;
-  #saving: Promise<unknown> = Promise.resolve();
+  /** Hosts finish in parallel, and each change must see the previous one. */
+  readonly #enqueue = createQueue();
 
   /** @param state the cluster's state folder */
   constructor(state: string, cluster: string) {
@@ -174,8 +175,7 @@ export class RequestFolder {
 
   /** Requests first, then the index that makes them valid, then the README. */
   async #change({ stamp, profileArg }: Run, change: (records: Records) => Records): Promise<void> {
-    // Hosts finish in parallel; each must find what the one before it wrote.
-    const turn = this.#saving.then(async () => {
+    return this.#enqueue(async () => {
       await mkdir(this.folder, { recursive: true, mode: 0o700 });
       const before = await this.#records();
       const after = sorted(change(before));
@@ -186,13 +186,11 @@ export class RequestFolder {
         const path = join(this.folder, getRequestFile(spec));
         if ((await readIfExists(path)) === undefined) await writeAtomic(path, csrPem, 0o644);
       }
-      await writeAtomic(join(this.folder, INDEX), `${JSON.stringify(after, null, 2)}\n`, 0o600);
+      await writeJson(join(this.folder, INDEX), after, 2);
       const readme = join(this.folder, README);
       if (over) await rm(readme, { force: true });
       else await writeAtomic(readme, renderRequestsReadme(this.#cluster, profileArg, Object.values(after)), 0o644);
     });
-    this.#saving = turn.catch(() => undefined);
-    return turn;
   }
 
   async #keep(stamp: string, names: readonly string[]): Promise<void> {
@@ -217,21 +215,12 @@ export class RequestFolder {
 
   /** Names of files that are neither ours by name nor hidden. */
   async #files(): Promise<string[]> {
-    try {
-      const entries = await readdir(this.folder, { withFileTypes: true });
-      return entries
-        .filter(
-          (entry) =>
-            (entry.isFile() || entry.isSymbolicLink()) &&
-            !entry.name.startsWith('.') &&
-            ![INDEX, README].includes(entry.name),
-        )
-        .map(({ name }) => name)
-        .sort();
-    } catch (cause) {
-      if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return [];
-      throw new WizardError('state', t`Could not read ${this.folder}.`, { why: (cause as Error).message, cause });
-    }
+    const entries = await listFolder(this.folder);
+    return entries
+      .filter((entry) => entry.isFile() || entry.isSymbolicLink())
+      .map(({ name }) => name)
+      .filter((name) => !name.startsWith('.') && name !== INDEX && name !== README)
+      .sort();
   }
 
   /** Client names are checked by the profile's schema: no slash, no leading dot. */

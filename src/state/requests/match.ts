@@ -5,7 +5,14 @@
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
-import { type Certificate, parseCertificates, parseChain, toCertificatePem } from '../../pki/certificate.ts';
+import { DAY_MS, formatDay } from '../../base/time.ts';
+import {
+  type Certificate,
+  parseCertificates,
+  parseChain,
+  toCertificatePem,
+  uniqueCertificates,
+} from '../../pki/certificate.ts';
 import { orderChain } from '../../pki/chain-order.ts';
 import { toPem } from '../../pki/pem.ts';
 import type { Anchor, CertificateInfo, LeafSpec } from '../../pki/types.ts';
@@ -49,8 +56,6 @@ interface Candidate {
   info: CertificateInfo;
 }
 
-const DAY = 86_400_000;
-
 export function matchResponses(input: MatchInput): MatchResult {
   const { answers, settled } = input;
   const result: MatchResult = { certificates: {}, used: [], refused: [], notes: [] };
@@ -64,7 +69,7 @@ export function matchResponses(input: MatchInput): MatchResult {
       refuse(file, t`${nameOf(info)} belongs to none of the open requests: its key is another one.`);
   for (const [id, { spec, publicKey }] of requests) {
     // The one that lasts longest, should several have come back.
-    const judged = distinct(candidates.filter(({ info }) => info.publicKey === publicKey))
+    const judged = uniqueCertificates(candidates.filter(({ info }) => info.publicKey === publicKey))
       .sort((a, b) => b.info.notAfter - a.info.notAfter)
       .map((candidate) => ({ candidate, ...judge(spec, candidate, authorities, input) }));
     const good = judged.find(({ problems }) => problems.length === 0);
@@ -104,9 +109,6 @@ function readable(answer: CaResponse, refuse: (file: string, text: string) => vo
     }
   });
 }
-
-const distinct = (found: readonly Candidate[]): Candidate[] =>
-  found.filter(({ info }, at) => found.findIndex((other) => other.info.fingerprint === info.fingerprint) === at);
 
 const nameOf = ({ commonName, subject, serial }: CertificateInfo): string =>
   `"${commonName ?? (subject || t`serial ${serial}`)}"`;
@@ -150,10 +152,10 @@ const TOLD_BY_PLAN = ['incompatible-usage', 'expired', 'not-yet-valid'];
 const differences = (spec: LeafSpec, info: CertificateInfo): string[] => findLeafProblems(spec, info, info.notBefore);
 
 function lifetime({ validityDays }: LeafSpec, { notAfter }: CertificateInfo, now: number): string[] {
-  const days = Math.floor((notAfter - now) / DAY);
+  const days = Math.floor((notAfter - now) / DAY_MS);
   // A day off: the desk's clock, or the end of a day.
   if (days >= validityDays - 1) return [];
   return [
-    t`it is good for ${days} ${days === 1 ? t`day` : t`days`} instead of ${validityDays}, until ${new Date(notAfter).toISOString().slice(0, 10)}`,
+    t`it is good for ${days} ${days === 1 ? t`day` : t`days`} instead of ${validityDays}, until ${formatDay(notAfter)}`,
   ];
 }

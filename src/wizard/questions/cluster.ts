@@ -1,4 +1,5 @@
 import { t } from '../../base/language.ts';
+import { listConsumerKinds } from '../../profile/consumers.ts';
 import { NAME_RULE, OPEN_METRICS_URL, PROFILE_NAME } from '../../profile/names.ts';
 import { CONSUMERS, listConsumerChoices, listConsumers, listDefaultConsumers } from '../consumers.ts';
 import { splitWords } from '../hosts.ts';
@@ -147,9 +148,6 @@ export const CLUSTER: readonly QuestionEntry[] = [
       // Prometheus then needs no certificate, which would also open the data.
       return { ...(consumers.includes('prometheus') && { etcd: { metricsUrl: OPEN_METRICS_URL } }), consumers };
     },
-    fromProfile: ({ consumers }) =>
-      consumers === undefined
-        ? {}
-        : { consumers: [...new Set(consumers.map((each) => (typeof each === 'string' ? each : each.kind)))] },
+    fromProfile: ({ consumers }) => (consumers === undefined ? {} : { consumers: listConsumerKinds({ consumers }) }),
   },
 ];

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { hideInData, hideInLines, hideSecrets } from '../../../src/base/secrets/hide.ts';
+import { hideInLines, hideInValue, hideSecrets } from '../../../src/base/secrets/hide.ts';
 import { root } from '../../sources.ts';
 
 /** Every secret holds this word. */
@@ -181,7 +181,7 @@ describe('hideSecrets', () => {
 
 describe('data', () => {
   it('is copied without secrets', () => {
-    expect(hideInData({ a: 1, b: [`password=${SECRET}`, null, true] })).toEqual({
+    expect(JSON.parse(JSON.stringify({ a: 1, b: [`password=${SECRET}`, null, true] }, hideInValue))).toEqual({
       a: 1,
       b: ['password=[left out]', null, true],
     });

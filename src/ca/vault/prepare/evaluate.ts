@@ -3,6 +3,7 @@
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
 import { isObject } from '../../../base/objects.ts';
+import { formatDay } from '../../../base/time.ts';
 import type { CertificateInfo } from '../../../pki/types.ts';
 import { type Fields, getList, getNumber, getText } from '../response.ts';
 import { formatFields } from './parts.ts';
@@ -100,7 +101,7 @@ function evaluateIssuer(
   const name = cleanLine(ca.commonName ?? ca.subject);
   if (!ca.isCa) return stop(t`The issuer of ${step.mount} is not a CA: ${name}.`);
   if (now >= ca.notAfter) return stop(t`The CA in ${step.mount} has expired: ${name}.`);
-  const until = t`valid until ${new Date(ca.notAfter).toISOString().slice(0, 10)}`;
+  const until = t`valid until ${formatDay(ca.notAfter)}`;
   if (step.kind === 'root')
     return ca.pathLength === 0
       ? stop(t`The CA in ${step.mount} may not sign another CA (path length 0): ${name}.`)

@@ -1,6 +1,8 @@
 /** Prepares a Vault, one step after the other. */
+
 import { t } from '../../../base/language.ts';
 import { isObject } from '../../../base/objects.ts';
+import { DAY_MS } from '../../../base/time.ts';
 import { VaultError } from '../errors.ts';
 import { getList, getText } from '../response.ts';
 import type { VaultSession } from '../session.ts';
@@ -9,7 +11,6 @@ import { update } from './parts.ts';
 import { requireRights } from './rights.ts';
 import type { ApiRequest, PrepareStep, Right } from './types.ts';
 
-const DAY_MS = 86_400_000;
 /** Distance to the CA's end: Vault refuses a certificate that would outlive its CA by a second. */
 const MARGIN_MS = 3_600_000;
 

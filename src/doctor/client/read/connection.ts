@@ -1,8 +1,10 @@
 /** Applies a row's rules to the settings of one connection. */
+
 import { t } from '../../../base/language.ts';
+import { FILE_ROLES } from '../evidence.ts';
 import type { ClientConfig, ClientFile, ClientProgram, ClientSetting } from '../types.ts';
 import { type Address, changeAddresses, formatAddress, listAddresses } from './addresses.ts';
-import { type Connection, chooseKey, FILE_ROLES, followMounts, join, planChange, setValues } from './edit.ts';
+import { type Connection, chooseKey, followMounts, join, planChange, setValues } from './edit.ts';
 import { guessRole } from './roles.ts';
 import {
   type Field,

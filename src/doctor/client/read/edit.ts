@@ -1,11 +1,12 @@
 /** Turns a change into edits in the program's own syntax. */
+
 import { posix } from 'node:path';
 import { groupBy } from '../../../base/group.ts';
 import { unique } from '../../../base/unique.ts';
+import { type ClientFileRole, FILE_ROLES } from '../evidence.ts';
 import type { ClientChange, ClientEndpoint, ClientLimits } from '../types.ts';
 import { type Address, type AddressChange, changeAddresses, formatAddress, replaceValue } from './addresses.ts';
 import {
-  type FileRole,
   findField,
   isInline,
   type Mount,
@@ -16,8 +17,6 @@ import {
   type Source,
   type Splice,
 } from './source.ts';
-
-export const FILE_ROLES = ['ca', 'certificate', 'key'] as const satisfies FileRole[];
 
 export interface Connection {
   source: Source;
@@ -60,7 +59,7 @@ export function setValues(
     const value = field?.values[0];
     if (value?.text === text) continue;
     // Programs refuse a file beside the inline value or expression that it should replace.
-    if (!field && section.style === 'key' && findField(section, rules.settings[`${role as FileRole}Data`]))
+    if (!field && section.style === 'key' && findField(section, rules.settings[`${role as ClientFileRole}Data`]))
       return undefined;
     if (key !== undefined && section.rewrite?.keys.includes(key)) rewritten.push([key, text]);
     else if (field && value && !isInline(value.text)) splices.push(replaceValue(source, field, value, text));

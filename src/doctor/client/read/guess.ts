@@ -1,18 +1,11 @@
 /** Reads any other format, source code included: finds values by their shape, and their roles by the names before them. */
+
 import { posix } from 'node:path';
 import { t } from '../../../base/language.ts';
+import type { ClientFileRole } from '../evidence.ts';
 import { ADDRESS, CERTIFICATE_FILE, type Literal, listLiterals, PAIR, PATH } from './literals.ts';
 import { guessRole, splitName } from './roles.ts';
-import {
-  type Field,
-  type FileRole,
-  type Format,
-  getLine,
-  type Rules,
-  type Section,
-  type Source,
-  type Splice,
-} from './source.ts';
+import { type Field, type Format, getLine, type Rules, type Section, type Source, type Splice } from './source.ts';
 
 const describe = (literal: Literal): string => `${literal.scope} ${splitName(literal.name)}`;
 const isAboutEtcd = (literal: Literal): boolean => describe(literal).includes('etcd');
@@ -56,13 +49,13 @@ function listRelated(literals: Literal[], endpoint: Literal, isCode: boolean): L
   );
 }
 
-function assignFiles(source: Source, related: Literal[]): Map<FileRole, Literal> {
+function assignFiles(source: Source, related: Literal[]): Map<ClientFileRole, Literal> {
   const files = related.filter(
     ({ text, name, isOpaque }) =>
       !ADDRESS.test(text) &&
       (isOpaque || CERTIFICATE_FILE.test(text) || (PATH.test(text) && /cert|\bca|file|path/.test(splitName(name)))),
   );
-  const roles = new Map<FileRole, Literal>();
+  const roles = new Map<ClientFileRole, Literal>();
   const byName = (file: Literal, index: number) => {
     if (!PAIR.test(file.name)) return guessRole(file.name);
     return files[index - 1]?.name === file.name ? 'key' : 'certificate';
@@ -91,7 +84,7 @@ const OPTIONS: [keyof Rules['settings'], RegExp, RegExp][] = [
   ['login', /\buser(?:name)?$/, /./],
 ];
 
-function describeGuess(source: Source, role: FileRole, file: Literal): string {
+function describeGuess(source: Source, role: ClientFileRole, file: Literal): string {
   const [name, line] = [
     guessRole(file.name) || PAIR.test(file.name) ? file.name : posix.basename(file.text),
     getLine(source, file.start),
@@ -106,7 +99,7 @@ interface Library {
   /** Shows that the code uses it. */
   marker: RegExp;
   /** Its own names for the files, which show that one is set even where its path is computed. */
-  names: Partial<Record<FileRole | 'scheme', string>>;
+  names: Partial<Record<ClientFileRole | 'scheme', string>>;
   /** Turns TLS on. Its groups are the setting's name and, if the files are set up elsewhere, a variable. */
   tls?: RegExp;
   /** The call that takes these names as keyword arguments. */
@@ -115,7 +108,7 @@ interface Library {
 
 function addArguments(source: Source, { names, call }: Library, settings: [string, string][]): Splice[] | undefined {
   const match = call?.exec(source.text);
-  const keywords = settings.map(([role, value]) => [names[role as FileRole], JSON.stringify(value)]);
+  const keywords = settings.map(([role, value]) => [names[role as ClientFileRole], JSON.stringify(value)]);
   if (!match || keywords.some(([name]) => name === undefined)) return undefined;
   // Keyword arguments must not come before positional ones.
   const end = match.index + match[0].length;
@@ -147,7 +140,7 @@ export const guessed =
       (each) => /\b(?:ssl|tls)(?: enabled?)?$/.test(describe(each)) && /^(?:true|false)$/i.test(each.text),
     );
     const isOff = toggle?.text.toLowerCase() === 'false';
-    const files = isOff ? new Map<FileRole, Literal>() : assignFiles(source, related);
+    const files = isOff ? new Map<ClientFileRole, Literal>() : assignFiles(source, related);
     const addressRole =
       ADDRESS.test(first.text) || (!related.some(({ name }) => /scheme|protocol/i.test(name)) && !library?.call)
         ? 'urls'

@@ -1,5 +1,6 @@
 /** Guesses what a file is for from a name. */
-import type { FileRole } from './source.ts';
+
+import type { ClientFileRole } from '../evidence.ts';
 
 /** "tlsCACert" becomes "tls ca cert". */
 export const splitName = (name: string): string =>
@@ -10,7 +11,7 @@ export const splitName = (name: string): string =>
     .trim();
 
 /** The first match wins: "ca_cert" is a CA, and "cert_key" a key. */
-const ROLES: [FileRole, RegExp][] = [
+const ROLES: [ClientFileRole, RegExp][] = [
   [
     'ca',
     /\b(?:(?:etcd|tls|ssl|root)?ca(?:certs?|certificate|file|path|crt|keys)?|trust\w*|^verify$|root (?:cert\w*|cas?))\b/,
@@ -20,5 +21,5 @@ const ROLES: [FileRole, RegExp][] = [
   ['certificate', /\b(?:etcd|tls|ssl|client)?(?:cert|certificate|crt)(?:file|path)?\b/],
 ];
 
-export const guessRole = (name: string): FileRole | undefined =>
+export const guessRole = (name: string): ClientFileRole | undefined =>
   ROLES.find(([, pattern]) => pattern.test(splitName(name)) || pattern.test(name.toLowerCase()))?.[0];

@@ -1,5 +1,8 @@
 /** What all formats have in common: settings with their positions in the text, and changes at such positions. */
+
+import { uniqueBy } from '../../../base/unique.ts';
 import type { Edit } from '../../types.ts';
+import type { ClientFileRole } from '../evidence.ts';
 import type { ClientApi } from '../types.ts';
 
 export interface ReadOptions {
@@ -9,7 +12,7 @@ export interface ReadOptions {
   /** For pasted text: reads only programs of the table, and only connections that clearly go to etcd. */
   knownOnly?: boolean | undefined;
   /** What a file holds. It is asked for files whose setting does not tell. */
-  findRole?(path: string): FileRole | undefined;
+  findRole?(path: string): ClientFileRole | undefined;
 }
 
 export interface Source extends ReadOptions {
@@ -41,12 +44,12 @@ export interface Field extends Span {
 /** Replaces a span, or adds a line after the one that contains `after`. `context` is the part that the user is shown. */
 export type Splice = (Span & { text: string; context?: Span }) | { after: number; text: string };
 export type Pair = [key: string, value: string];
-export type FileRole = 'ca' | 'certificate' | 'key';
+
 export type Scheme = 'http' | 'https';
 
 /** Each role has its setting names, in order of precedence. New settings get the first name that fits the format. */
 type Role =
-  | FileRole
+  | ClientFileRole
   /** Addresses that may have a scheme. */
   | 'urls'
   /** Addresses that must not have one. */
@@ -66,7 +69,7 @@ type Role =
   | 'login'
   | 'passphrase'
   /** Stands in for a file, but is not a path to one. */
-  | `${FileRole}Data`;
+  | `${ClientFileRole}Data`;
 
 export interface Rules {
   api: ClientApi;
@@ -184,7 +187,7 @@ const AFTER_VALUE = /^["']?[;\\ \r]{0,9}$/;
 
 /** @returns [] if a change spans lines, which an `Edit` cannot express */
 export function toEdits(source: Source, splices: readonly Splice[]): Edit[] {
-  const distinct = [...new Map(splices.map((splice) => [JSON.stringify(splice), splice])).values()];
+  const distinct = uniqueBy(splices, (splice) => JSON.stringify(splice));
   const inline = distinct.filter((splice) => 'start' in splice).sort((a, b) => a.start - b.start || a.end - b.end);
   const groups: (Span & { splices: typeof inline })[] = [];
   for (const splice of inline) {

@@ -1,10 +1,11 @@
 /** Measures one endpoint as the client would meet it: the port, then one real request with the client's files. */
+
 import { isIP } from 'node:net';
 import { cleanLine } from '../../../base/clean.ts';
-import { WizardError } from '../../../base/errors.ts';
+import { getErrorCode, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { parseAddress, TIMEOUTS } from '../../../etcd-client/connect.ts';
-import { codeOf, EndpointError, tcpFailure } from '../../../etcd-client/failure.ts';
+import { EndpointError, tcpFailure } from '../../../etcd-client/failure.ts';
 import { exchange, startSession } from '../../../etcd-client/grpc-request.ts';
 import { encodeMessage } from '../../../etcd-client/protobuf.ts';
 import { stripBrackets } from '../../../pki/hostname.ts';
@@ -141,7 +142,7 @@ async function callRange({ socket }: Channel, url: string): Promise<Answer> {
 async function describeFailure(thrown: unknown, channel: Channel | undefined): Promise<Answer> {
   if (thrown instanceof EndpointError && thrown.stage === 'etcd')
     return { kind: 'error', status: Number(thrown.code), text: thrown.message.replace(/^.*?: /, '') };
-  const code = codeOf(thrown);
+  const code = getErrorCode(thrown);
   // Metrics are larger than what is read.
   if (code === 'ERR_TOO_LARGE') return { kind: 'ok', status: 200, text: '' };
   if (code === 'ETIMEDOUT') return { kind: 'timeout' };

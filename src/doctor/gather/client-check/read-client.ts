@@ -1,13 +1,15 @@
 /** Reads a client's settings, with a look into the files whose role the text leaves open. */
+
 import { dirname, resolve } from 'node:path/posix';
+import type { ClientFileRole } from '../../client/evidence.ts';
 import { readClientText } from '../../client/read/index.ts';
-import type { FileRole, ReadOptions } from '../../client/read/source.ts';
+import type { ReadOptions } from '../../client/read/source.ts';
 import type { FileEvidence } from '../../evidence.ts';
 import type { ClientHost } from './host.ts';
 
 const MAX_FILES = 20;
 
-function describeRole({ certificates: [first], key }: FileEvidence): FileRole | undefined {
+function describeRole({ certificates: [first], key }: FileEvidence): ClientFileRole | undefined {
   if (first !== undefined) return first.isCa ? 'ca' : 'certificate';
   return key && 'key';
 }
