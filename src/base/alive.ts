@@ -1,4 +1,4 @@
-/** True while a process of that id runs, another user's too. */
+/** True while a process with that id runs, including one of another user. */
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);

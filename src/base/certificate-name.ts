@@ -1,4 +1,4 @@
-/** Words for certificates, and for the ports that present them, in the user's language. */
+/** Localized names of certificates and of the ports that present them. */
 import { t } from './language.ts';
 
 const WORDS: Readonly<Record<string, string>> = {

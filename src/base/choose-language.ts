@@ -1,4 +1,4 @@
-/** Decides in which language the program speaks, and loads its texts. */
+/** Selects the user's language and loads its catalog. */
 import { type Catalogue, LANGUAGES, type Language, setLanguage } from './language.ts';
 import { isWindows } from './system.ts';
 
@@ -39,7 +39,7 @@ const readWindowsLocale = (): string | undefined =>
 export const loadCatalogue = async (language: Language): Promise<Catalogue | undefined> =>
   language === 'en' ? undefined : (await CATALOGUES[language]()).default;
 
-/** Must run before modules with texts are loaded. */
+/** Must run before any module with translated texts is loaded. */
 export async function speakLanguage(surroundings: Surroundings): Promise<void> {
   const language = chooseLanguage(surroundings);
   if (language !== 'en') setLanguage(language, await loadCatalogue(language));

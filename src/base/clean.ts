@@ -1,6 +1,6 @@
 /**
- * Text from outside (host output, banners, certificates, profile fields) may carry terminal escapes,
- * direction overrides or invisible characters. Everything that is shown, logged or put into JSON passes here.
+ * External text (host output, banners, certificates, profile fields) may contain terminal escapes, direction overrides
+ * or invisible characters. Everything that is shown, logged or written as JSON is cleaned here.
  */
 
 /**
@@ -22,7 +22,7 @@ export function cleanLine(text: string): string {
   return clean(text).replace(/\n/g, '\\n').replace(/\t/g, ' ');
 }
 
-/** Cleans all texts of a record that becomes a file, the names of its fields too. */
+/** Cleans all strings of a record that is written to a file, including its keys. */
 export function cleanTexts<Value>(value: Value): Value {
   const cleaned =
     typeof value === 'string'

@@ -1,4 +1,4 @@
-/** Decides which clock is wrong. Plan, doctor and the wizard ask here, so that they blame the same machine. Pure. */
+/** Decides which clock is wrong. Shared by plan, doctor and wizard, so that they blame the same machine. Pure. */
 
 /** etcd's prober warns from this drift on (rafthttp, monitorProbingStatus). */
 const DRIFT_MS = 1000;
@@ -15,7 +15,9 @@ export interface ClockReading {
 /** This computer's clock, against which the others are measured. */
 export const CONTROLLER_CLOCK: ClockReading = { skewMs: 0, errorMs: 0 };
 
-/** The right clock: the median of the synchronised hosts, or of all hosts and this computer if none is synchronised. */
+/**
+ * The reference clock: the median of the synchronized hosts, or of all hosts and this computer if none is synchronized.
+ */
 export function findTrueClock(hosts: readonly ClockReading[]): ClockReading {
   const synchronised = hosts.filter((each) => each.synchronised === true);
   const sorted = (synchronised.length > 0 ? synchronised : [CONTROLLER_CLOCK, ...hosts]).toSorted(
@@ -23,11 +25,14 @@ export function findTrueClock(hosts: readonly ClockReading[]): ClockReading {
   );
   const lower = sorted[Math.floor((sorted.length - 1) / 2)] ?? CONTROLLER_CLOCK;
   const upper = sorted[Math.floor(sorted.length / 2)] ?? CONTROLLER_CLOCK;
-  // Two different clocks without a third one: this computer's counts.
+  // With only two clocks that disagree, this computer's wins.
   return Math.abs(upper.skewMs) < Math.abs(lower.skewMs) ? upper : lower;
 }
 
-/** Milliseconds that a clock is ahead of the right one (negative: behind); 0 unless it is certainly off by more than the tolerance. */
+/**
+ * Milliseconds that a clock is ahead of the reference (negative: behind); 0 unless it is certainly off by more than the
+ * tolerance.
+ */
 export function getClockError(clock: ClockReading, right: ClockReading, toleranceMs = DRIFT_MS): number {
   const off = clock.skewMs - right.skewMs;
   return Math.abs(off) <= clock.errorMs + right.errorMs + toleranceMs ? 0 : off;

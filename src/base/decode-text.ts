@@ -13,12 +13,13 @@ export function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-1
 export const decodeText = (bytes: Uint8Array): string => new TextDecoder(detectEncoding(bytes)).decode(bytes);
 
 /**
- * Decodes exports of spreadsheets and old editors, too: Windows-1252. In Western texts few special letters stand together, and
- * Japanese bytes would become "ƒ"; the bytes of any other encoding become U+FFFD, because a guess would change names silently.
+ * Also decodes Windows-1252, as exported by spreadsheets and old editors. It is recognized by its isolated non-ASCII
+ * letters; Japanese bytes would become "ƒ". Bytes of any other encoding become U+FFFD, because a guess would silently
+ * change names.
  */
 export function decodeAnyText(bytes: Uint8Array): string {
   const text = decodeText(bytes);
-  // With other special letters it is UTF-8 that has a damaged one.
+  // If other non-ASCII letters decode, the text is UTF-8 with a damaged character.
   if (!text.includes('\ufffd') || /[^\0-\x7f\ufffd]/.test(text)) return text;
   const western = new TextDecoder('windows-1252').decode(bytes);
   return /[^\0-\x7f]{3}|[ƒ‚\u0082\u0083]/.test(western) ? text : western;

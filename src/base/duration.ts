@@ -1,4 +1,4 @@
-/** Reads spans of time as people type them, in any of the program's languages. */
+/** Parses durations as users type them, in any supported language. */
 
 const SECOND = 1;
 const HOUR = 3600;
@@ -20,8 +20,8 @@ export const SECONDS_PER_DAY = DAY;
 
 /**
  * `90`, `5 years`, `1y 6mo`, `1h30m`, `2.5 days`.
- * @param plain seconds that a number without a unit counts
- * @returns seconds; undefined if it is no span of time
+ * @param plain the unit of a bare number, in seconds
+ * @returns seconds; undefined if the text is not a duration
  */
 export function parseDuration(text: string, plain: number): number | undefined {
   const typed = text.trim().toLowerCase();

@@ -59,7 +59,7 @@ export interface ErrorDetails {
   step?: string;
   /** The cause, in one or a few sentences. */
   why?: string;
-  /** What to do next, a line each; commands stand on a line of their own. */
+  /** What to do next, one line each; a command gets its own line. */
   next?: readonly string[];
   /** Lines of evidence (log tails); raw, cleaned when shown. */
   evidence?: readonly string[];
@@ -68,7 +68,7 @@ export interface ErrorDetails {
   cause?: unknown;
 }
 
-/** The one error class: a kind (`code`), what, why, next. Secrets in what it quotes are left out. */
+/** The base of all user-visible errors: a kind (`code`), what, why, next. Secrets in quoted text are redacted. */
 export class WizardError extends Error {
   readonly code: ErrorCode;
   readonly host: string | undefined;
@@ -121,7 +121,7 @@ export function getErrorCode(error: unknown): string {
   return typeof code === 'string' ? code : '';
 }
 
-/** Wraps anything thrown. What is no WizardError is reported as a bug of etcd-wizard. */
+/** Wraps anything thrown. Anything but a WizardError is reported as a bug in etcd-wizard. */
 export function asWizardError(thrown: unknown): WizardError {
   if (thrown instanceof WizardError) return thrown;
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
@@ -134,7 +134,7 @@ export function asWizardError(thrown: unknown): WizardError {
   });
 }
 
-/** Makes sure that the failure of work that has begun names the command that continues it. */
+/** Ensures that an error after work has begun names the command that resumes it. */
 export function withResumeCommand(thrown: unknown, command: string): unknown {
   if (!(thrown instanceof WizardError) || thrown.next.includes(nameProgram(command))) return thrown;
   const next = [...thrown.next, t`Then run this again:`, command];

@@ -28,7 +28,7 @@ export interface FileFact {
   sha256?: string;
   /** Content of public files that were asked for (never of keys), at most 256 KiB. */
   content?: string;
-  /** The same in base64, if it is no text. */
+  /** The content in base64, if it is binary. */
   base64?: string;
   /** Set for a private key asked for by public key: the SPKI, base64 DER, derived on the host. */
   publicKey?: string;
@@ -39,7 +39,7 @@ export interface FileFact {
 export interface EtcdProcess {
   pid: number;
   user: string;
-  /** Full command line, an element an argument. */
+  /** Full command line, one element per argument. */
   argv: string[];
   /** ETCD_* variables of its environment; none if `isEnvironmentHidden`. */
   environment: Record<string, string>;
@@ -67,7 +67,9 @@ export interface EtcdProcess {
   groups?: string;
   /** Has CAP_DAC_OVERRIDE or CAP_DAC_READ_SEARCH. */
   canReadAll?: boolean;
-  /** Keys that it stores; known only of one that answers without TLS on the host's loopback (the package's default member). */
+  /**
+   * Number of stored keys; known only if it answers without TLS on the host's loopback (the package's default member).
+   */
   keyCount?: number;
 }
 
@@ -113,7 +115,7 @@ export interface ServiceFact {
   active: string;
   enabled: boolean;
   masked: boolean;
-  /** The loaded unit file and its drop-ins, separated by blanks. */
+  /** The loaded unit file and its drop-ins, separated by spaces. */
   fragment?: string;
   /** systemd: unit files changed since the last daemon-reload. */
   needsReload?: boolean;
@@ -168,7 +170,7 @@ export interface HostFacts {
   etcd?: { path: string; version: string };
   /** An installed etcd that does not run: for another processor, or damaged. `output`: its first line, raw. */
   etcdBroken?: { path: string; output: string };
-  /** etcdutl is there, which restores snapshots from etcd 3.6 on. */
+  /** etcdutl is installed; it restores snapshots since etcd 3.6. */
   etcdutl?: true;
   /** If asked for. */
   etcdctl?: { path: string; version: string };
@@ -205,7 +207,7 @@ export interface HostFacts {
   selinux?: 'enforcing' | 'permissive';
   /** Paths of private keys in the folders that were asked for as `replaced`. */
   replacedKeys?: string[];
-  /** When a run last released this host's lock, by the host's clock; absent while one holds it, and where that is unknown. */
+  /** When a run last released this host's lock, by the host's clock; absent while the lock is held, or if unknown. */
   lastRelease?: string;
 }
 
@@ -216,13 +218,13 @@ export interface FactQuestions {
   /** Secret files: mode, owner and checksum only; with `publicKeys` also the derived public key. */
   secrets: string[];
   publicKeys: boolean;
-  /** SHA-256 of private keys whose public half is known here: deriving it takes longer than any other answer. */
+  /** SHA-256 of private keys whose public key is already known, since deriving it is the slowest question. */
   knownKeys?: string[];
   /** Any path, large programs included: kind, mode, owner and link target, but neither content nor checksum. */
   paths?: string[];
   /** Programs named by the profile: the first one that exists counts as the host's etcd, before the one on the path. */
   programs?: string[];
-  /** Shell patterns of folders in which private keys are looked for. */
+  /** Shell patterns of folders to search for private keys. */
   replaced?: string[];
   dataDirs: string[];
   mounts: string[];

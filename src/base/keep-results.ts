@@ -1,4 +1,4 @@
-/** Keeps the results of a costly function by their key. Beyond the limit the oldest go first. */
+/** Caches the results of an expensive function by key. Beyond the limit, the oldest are evicted. */
 export function keepResults<Key, Result>(limit: number, compute: (key: Key) => Result): (key: Key) => Result {
   const results = new Map<Key, Result>();
   return (key) => {

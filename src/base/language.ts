@@ -1,6 +1,6 @@
 /**
- * Texts in the user's language. The code holds the English ones, tagged with `t`; the catalogues in languages/ translate them.
- * A text is translated when its code runs, often when its module is loaded, so the language must be set before.
+ * Translation. The code holds the English texts, tagged with `t`; the catalogs in languages/ translate them. A text is
+ * translated when its code runs, often at module load, so the language must be set first.
  */
 
 export const LANGUAGES = { en: 'English', fr: 'Français', ru: 'Русский', zh: '中文' } as const;
@@ -22,7 +22,7 @@ export function setLanguage(chosen: Language, translations?: Catalogue): void {
   pluralForms = PLURAL_ORDER.filter((form) => used.includes(form));
 }
 
-/** Renders texts in another language than the user's, such as those that a host keeps. */
+/** Renders texts in a language other than the user's, such as texts stored on a host. */
 export function speakMeanwhile<T>(chosen: Language, translations: Catalogue | undefined, render: () => T): T {
   const before = [language, catalogue] as const;
   setLanguage(chosen, translations);
@@ -38,7 +38,7 @@ export const getLanguage = (): Language => language;
 /** For dates. */
 export const getLocale = (): string => (language === 'en' ? 'en-GB' : language);
 
-/** Id of a message in the catalogues: placeholders are numbered. */
+/** Id of a message in the catalogs: placeholders are numbered. */
 const toMessageId = (texts: readonly string[]): string =>
   texts.reduce((id, text, index) => `${id}{${index - 1}}${text}`);
 
@@ -48,7 +48,7 @@ const fill = (text: string, values: readonly unknown[]): string =>
 const CHINESE = '[\\u3400-\\u9fff，。；：？！、（）]';
 const BLANKS = new RegExp(`(?<=${CHINESE}) (?=${CHINESE})`, 'g');
 
-/** Chinese has blanks beside Latin words only; a translator cannot know which kind a value has. */
+/** Chinese has spaces only next to Latin words, and a translator cannot know which script a value is in. */
 const joinChinese = (text: string): string => (language === 'zh' ? text.replace(BLANKS, '') : text);
 
 /** Tags a text that users read. A text without a translation stays English. */

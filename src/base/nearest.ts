@@ -1,4 +1,4 @@
-/** Suggestions for misspelt names. Pure. */
+/** Suggestions for misspelled names. Pure. */
 
 /** The candidate with the fewest edits, if they are few for its length. Case, "-" and "_" do not count. */
 export function findNearestName(name: string, candidates: readonly string[]): string | undefined {
@@ -8,7 +8,7 @@ export function findNearestName(name: string, candidates: readonly string[]): st
     .sort((a, b) => a.far - b.far)[0]?.candidate;
 }
 
-/** Drops what joins the words of a name, and its case. */
+/** Removes separators and lowercases the name. */
 export const normalizeName = (name: string): string => name.replace(/[-_\s]/g, '').toLowerCase();
 
 /** Levenshtein distance. Only the first 64 characters of `one` count. */

@@ -1,4 +1,4 @@
-/** A mapping from outside: neither null nor a list. */
+/** A plain object: neither null nor an array. */
 export const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 

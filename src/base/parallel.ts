@@ -4,7 +4,7 @@ import { createInterruptedError, WizardError } from './errors.ts';
 import { t } from './language.ts';
 
 /**
- * Runs `work` for every item, at most `limit` at once. A failure does not stop the others.
+ * Runs `work` forevery item, at most `limit` at once. A failure does not stop the others.
  * @throws the error of the first item (in order) that failed, with the other errors as evidence
  */
 export async function forEachHost<T>(items: readonly T[], work: (item: T) => Promise<void>, limit = 50): Promise<void> {
@@ -22,7 +22,7 @@ export async function forEachHost<T>(items: readonly T[], work: (item: T) => Pro
   await Promise.all(Array.from({ length: Math.min(limit, items.length) }, worker));
   if (failures.length === 0) return;
   failures.sort((left, right) => left.index - right.index);
-  // An interruption explains every other failure of the same moment.
+  // An interruption explains the other failures that it causes.
   const interrupted = failures.find(({ error }) => error instanceof WizardError && error.code === 'interrupted');
   const first = (interrupted ?? failures[0])?.error;
   const others = failures
@@ -59,7 +59,7 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
-/** Returns at once on an abort; the work ends by its own timeouts. @throws the signal's reason */
+/** Rejects immediately on abort; the work is left to its own timeouts. @throws the signal's reason */
 export async function unlessAborted<T>(work: Promise<T>, signal?: AbortSignal): Promise<T> {
   if (signal === undefined) return work;
   signal.throwIfAborted();

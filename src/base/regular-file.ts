@@ -1,4 +1,7 @@
-/** Reads files named by a user or a profile: a pipe without a writer would block, a device never ends. */
+/**
+ * Reads files named by a user or a profile. Only regular files: a pipe without a writer would block, and a device never
+ * ends.
+ */
 
 import { constants, open } from 'node:fs/promises';
 import { WizardError } from './errors.ts';
@@ -17,7 +20,7 @@ export class UnreadableFileError extends Error {
 
 export interface RegularFile {
   bytes: Buffer;
-  /** With the bits of its kind, as in `stat`. */
+  /** Includes the file type bits, as in `stat`. */
   mode: number;
   uid: number;
 }
@@ -39,7 +42,7 @@ export function explainFileError(cause: unknown): { why: string; next: string[] 
   return { why: BY_CODE[code]?.[1] ?? message, next: [] };
 }
 
-/** Follows links. @throws Unreadable */
+/** Follows links. @throws UnreadableFileError */
 export async function readRegularFile(path: string, maxBytes: number): Promise<RegularFile> {
   try {
     const handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);

@@ -15,7 +15,7 @@ export function splitShellWords(text: string, variable: (name: string) => string
       const value = variable(braced ?? plain ?? '');
       const filled = value !== undefined && value !== '' ? value : (otherwise ?? value ?? whole);
       at += whole.length - 1;
-      // Unquoted values are split at blanks.
+      // Unquoted values are split at spaces.
       const parts = quoted === '' ? filled.split(/\s+/) : [filled];
       for (const [index, part] of parts.entries()) {
         if (index > 0 && word !== undefined) {

@@ -1,7 +1,7 @@
 /** Names of steps in the user's language. */
 import { t } from './language.ts';
 
-/** Steps as errors name them, which are the same in JSON whatever the language. */
+/** By the step's name in errors and JSON, which is the same in every language. */
 const STEPS: Readonly<Record<string, string>> = {
   check: t`check`,
   clock: t`clock`,

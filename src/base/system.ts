@@ -9,12 +9,12 @@ export const isWindows = (): boolean => process.platform === 'win32';
 export const isPowerShell = (environment: NodeJS.ProcessEnv = process.env): boolean =>
   isWindows() && environment.MSYSTEM === undefined && environment.SHELL === undefined;
 
-/** A word of a PowerShell command. It takes typographic quotes for quotes, too. */
+/** Quotes a word for PowerShell, which also treats typographic quotes as quotes. */
 export const quoteForPowerShell = (word: string): string => `'${word.replace(/['‘’‚‛]/g, '$&$&')}'`;
 
 /**
- * Whether other users of this computer may read or write a file of that mode. Windows has no such bits (Node reports 666 for every
- * file): there the rights of the user's folder protect what is in it.
+ * Whether other users may read or write a file with that mode. Windows has no mode bits (Node reports 666 forevery
+ * file) and relies on the permissions of the user's folder.
  */
 export const isOpenToOthers = (mode: number): boolean => !isWindows() && (mode & 0o077) !== 0;
 

@@ -1,15 +1,15 @@
 /** Guards against YAML that would take all memory, or end the process. */
 import { type CST, type Document, isAlias, isNode, Lexer, Parser, visit } from 'yaml';
 
-/** No file of users, hosts or programs comes near. */
+/** Far above any real file. */
 const MAX_NESTING = 500;
 
-/** What the lexer puts before a value without quotes, and how other names and values begin. */
+/** The lexer's marker before a plain scalar, and the first characters of other keys and values. */
 const VALUE_START = /^[\x1f"'*[{]/;
 
-/** Reads no further than to the first name or value that is too many. */
+/** Stops reading as soon as the limit is exceeded. */
 export function hasMoreValues(text: string, most: number): boolean {
-  // Each takes a character.
+  // Each value needs at least one character.
   if (text.length <= most) return false;
   let count = 0;
   for (const token of new Lexer().lex(text)) if (VALUE_START.test(token) && ++count > most) return true;
@@ -17,11 +17,11 @@ export function hasMoreValues(text: string, most: number): boolean {
 }
 
 /**
- * The composer recurses, and V8 ends the whole process if a pattern is compiled when the stack is nearly full. So ask this before a
- * text is parsed: the tokens are read without recursion.
+ * Call this before parsing. The composer recurses, and V8 aborts the process if it compiles a regular expression on a
+ * nearly full stack. The lexer used here does not recurse.
  */
 export function isNestedTooDeeply(text: string): boolean {
-  // Each level takes a character.
+  // Each level needs at least one character.
   if (text.length <= MAX_NESTING) return false;
   const open: { token: CST.Token; depth: number }[] = [...new Parser().parse(text)].map((token) => ({
     token,
@@ -37,7 +37,7 @@ export function isNestedTooDeeply(text: string): boolean {
   return false;
 }
 
-/** The name of the first alias that stands within what it repeats: read as data it would never end. */
+/** The name of the first alias inside its own anchor, which would expand forever. */
 export function findEndlessAlias(document: Document): string | undefined {
   let found: string | undefined;
   visit(document, {

@@ -1,7 +1,7 @@
 /** Numbers in YAML that are names: a zone 1.10 is not 1.1, and a client 0042 is not 42. */
 import { type Document, isScalar, visit } from 'yaml';
 
-/** @returns the number as written if its value is written otherwise */
+/** @returns the number's source text, if it differs from the formatted value */
 export const findNumberText = (node: unknown): string | undefined =>
   isScalar(node) && typeof node.value === 'number' && node.source !== undefined && node.source !== String(node.value)
     ? node.source

@@ -21,7 +21,7 @@ export interface CaSource {
   mint(anchor: Anchor, options: { commonName: string; validityDays: number }): Promise<CaMaterials>;
   /** Opens the CA for signing. @throws WizardError */
   open(): Promise<CertificateAuthority>;
-  /** The request by which a host logs in for itself, as its files have it. A secret. Only Vault has logins. */
+  /** The body of a host's own login request, as installed on the host. A secret. Only Vault has logins. */
   getHostLogin?(host: string): Promise<string>;
   /** Forgets secrets and revokes a token that this run obtained. Never rejects. */
   close(): Promise<void>;

@@ -16,7 +16,7 @@ import type { TlsCredentials } from '../pki/types.ts';
 import { credentialsFailure, EndpointError, tcpFailure, tlsFailure, verdictFailure } from './failure.ts';
 import { checkIdentity } from './identity.ts';
 
-/** A dial that runs elsewhere, such as a direct-tcpip channel of a host's SSH connection. @throws DialError */
+/** Opens a connection from elsewhere, such as a direct-tcpip channel of a host's SSH connection. @throws DialError */
 export type Dial = () => Promise<Duplex>;
 
 /** Milliseconds. */
@@ -60,7 +60,7 @@ export function secureContextOf({ caPem, certPem, keyPem }: Partial<TlsCredentia
 
 /** All connections of a run present the same few files, and OpenSSL takes milliseconds to read them. */
 const createContext = keepResults(8, (files: string) =>
-  // As in Go every certificate of the CA file is an anchor, an intermediate too.
+  // As in Go, every certificate in the CA file is an anchor, including intermediates.
   createSecureContext({ ...JSON.parse(files), minVersion: 'TLSv1.2', allowPartialTrustChain: true }),
 );
 
@@ -80,17 +80,18 @@ export async function openTcp({ host, port }: Address, { connect }: Timeouts, di
 
 export interface Secured {
   socket: TLSSocket;
-  /** The alert or reset that ended the connection later, also when no request was there to see it. */
+  /** The alert or reset that ended the connection later, even if no request was pending. */
   ending?: unknown;
-  /** Set with `tolerant` alone: why the server's certificate is not to be trusted. */
+  /** Only with `tolerant`: why the server's certificate is not trusted. */
   refusal?: EndpointError;
 }
 
 /**
- * Shakes hands and checks the server's certificate. In TLS 1.3 this succeeds also where the server then refuses our client
- * certificate: only an answer's first bytes prove that it was accepted.
- * @param options.chain filled with the server's certificates as PEM, leaf first up to the anchor, also when they are refused
- * @param options.tolerant returns a refused server certificate instead of throwing; only for connections that send no secrets
+ * Performs the handshake and verifies the server's certificate. In TLS 1.3 this succeeds even if the server then
+ * rejects our client certificate: only a response proves that it was accepted.
+ * @param options.chain filled with the server's certificates as PEM, from leaf to anchor, even if they are rejected
+ * @param options.tolerant returns a rejected server certificate instead of throwing; only for connections that send no
+ *   secrets
  * @throws EndpointError with stage tls
  */
 export function openTls(
@@ -199,8 +200,8 @@ export async function guessProtocol(
 }
 
 /**
- * Sends a request and waits for the first bytes of an answer: in TLS 1.3 they alone prove that our client certificate was
- * accepted. HTTP/1, which client and peer ports answer.
+ * Sends a request and waits for the first bytes of a response, which in TLS 1.3 are the only proof that our client
+ * certificate was accepted. Uses HTTP/1, which both client and peer ports answer.
  * @throws EndpointError
  */
 export async function requireAnswer(

@@ -22,15 +22,15 @@ export interface StatusFields {
   raftAppliedIndex: number;
   dbBytes: number;
   dbInUseBytes: number;
-  /** The size from which on etcd refuses writes. Only etcd 3.6 and later tell it. */
+  /** The size at which etcd refuses writes. Reported since etcd 3.6. */
   dbQuotaBytes?: number;
-  /** Minor version whose format its data has. Only etcd 3.6 and later tell it. */
+  /** Minor version of its storage format. Reported since etcd 3.6. */
   storageVersion?: string;
   /** NOSPACE, CORRUPT, of the whole cluster. */
   alarms: string[];
 }
 
-/** `errors`: complaints that are no alarms, such as "etcdserver: no leader". */
+/** `errors`: problems other than alarms, such as "etcdserver: no leader". */
 type EtcdStatus = StatusFields & { errors: string[] };
 
 const ALARMS: Readonly<Record<number, string>> = { 1: 'NOSPACE', 2: 'CORRUPT' };
@@ -84,7 +84,7 @@ export class EndpointClient extends KeyClient {
     }));
   }
 
-  /** Agreed on by a quorum, and in force for every member at once. @param id decimal @throws EndpointError */
+  /** Needs a quorum, and takes effect on all members at once. @param id decimal @throws EndpointError */
   updateMember(id: string, peerUrls: readonly string[]): Promise<void> {
     return this.request('Cluster/MemberUpdate', { 1: BigInt(id), 2: peerUrls });
   }
@@ -109,7 +109,10 @@ export class EndpointClient extends KeyClient {
     return this.request('Maintenance/MoveLeader', { 1: BigInt(id) }, undefined, ONCE);
   }
 
-  /** Whether etcd's own users and roles are on. Only from 3.5 on etcd says so; a login tells it in all versions. @throws EndpointError */
+  /**
+   * Whether etcd's authentication is enabled. AuthStatus exists only since 3.5; a login attempt works in all versions.
+   * @throws EndpointError
+   */
   async usesAuth(): Promise<boolean> {
     try {
       await this.request('Auth/Authenticate', { 1: 'etcd-wizard', 2: '' });
@@ -149,8 +152,8 @@ export class EndpointClient extends KeyClient {
   }
 
   /**
-   * Deletes former values of keys up to a revision, in the whole cluster. Returns when this member has done so, also where another
-   * request began it.
+   * Deletes old values of keys up to a revision, in the whole cluster. Returns when this member has finished, even if
+   * another request started the compaction.
    * @throws EndpointError
    */
   async compact(revision: number): Promise<void> {
@@ -175,7 +178,10 @@ export class EndpointClient extends KeyClient {
     );
   }
 
-  /** Writes this member's database anew, without unused space. It answers nothing else meanwhile. @throws EndpointError */
+  /**
+   * Rewrites this member's database without its unused space. The member is blocked meanwhile.
+   * @throws EndpointError
+   */
   defragment(): Promise<void> {
     return this.request('Maintenance/Defragment', {}, undefined, { ...LONG, ...ONCE });
   }
@@ -197,7 +203,7 @@ export class EndpointClient extends KeyClient {
     );
   }
 
-  /** The member's whole database, and at its end the SHA-256 of that. @throws EndpointError */
+  /** Streams the member's database, followed by its SHA-256. @throws EndpointError */
   async *snapshot(limits: StreamLimits): AsyncGenerator<{ bytes: Buffer; remaining: number }, void> {
     for await (const payload of this.receive('/etcdserverpb.Maintenance/Snapshot', Buffer.alloc(0), limits)) {
       const answer = new Message(payload);

@@ -1,6 +1,6 @@
 /**
- * Why an endpoint could not be used: the stage at which it failed, a stable kind for programs, and a sentence for
- * people. Pure: translates error codes of Node and OpenSSL.
+ * Why an endpoint could not be used: the failed stage, a stable kind for programs, and a sentence for users. Pure:
+ * translates error codes of Node and OpenSSL.
  */
 
 import { cleanLine } from '../base/clean.ts';
@@ -20,7 +20,7 @@ export type FailureKind =
   | 'timeout'
   | 'unreachable'
   | 'prohibited'
-  /** The port is open but nothing comes. */
+  /** The port is open but does not respond. */
   | 'silent'
   | 'closed'
   | 'plain-http'
@@ -140,7 +140,7 @@ export function tlsFailure(
   if (alert !== undefined) {
     const refusal = CLIENT_ALERTS[alert.number];
     if (refusal !== undefined) return make('client-certificate', context.clientCertificate ? refusal : WANTED);
-    // Go 1.26 answers so to a TLS 1.2 client without a certificate.
+    // Go 1.26 sends this to a TLS 1.2 client without a certificate.
     if (alert.text === 'handshake failure' && !context.clientCertificate)
       return make('client-certificate', t`${WANTED}, or there is no common cipher`);
     return make('handshake', HANDSHAKE_ALERTS[alert.text] ?? t`the server ended the handshake: ${alert.text}`);

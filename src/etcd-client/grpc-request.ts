@@ -8,25 +8,25 @@ import { etcdFailure } from './failure.ts';
 const MAX_BODY_BYTES = 1 << 20;
 /** A compressed flag and the length (gRPC over HTTP/2, Length-Prefixed-Message). */
 const PREFIX_BYTES = 5;
-/** How much may be under way: HTTP/2's default of 64 kB would be slow over a long line. */
+/** Flow-control window: HTTP/2's default of 64 kB is slow on high-latency links. */
 const STREAM_WINDOW_BYTES = 1 << 22;
 
 export interface Connection {
   session: ClientHttp2Session;
   secured?: Secured;
-  /** In TLS 1.3 a refused client certificate shows up only where an answer was due. */
+  /** In TLS 1.3 a rejected client certificate shows only when the first response is expected. */
   hasAnswered: boolean;
 }
 
 export interface StreamLimits {
-  /** Without a byte for this long the stream fails, milliseconds. */
+  /** The stream fails after this many milliseconds without data. */
   idleMs: number;
   signal?: AbortSignal;
 }
 
 export function startSession(socket: Duplex): ClientHttp2Session {
   const session = connect('http://etcd', { createConnection: () => socket });
-  // The request under way reports it.
+  // The pending request reports the error.
   session.on('error', () => undefined);
   return session;
 }
@@ -43,7 +43,7 @@ function sendRequest(
   prefix.writeUInt32BE(message.length, 1);
   const stream = connection.session.request({
     ':method': 'POST',
-    // Proxies choose the server by them. Node's own authority lacks the brackets of IPv6.
+    // Proxies route by scheme and authority. Node's default authority lacks the brackets around IPv6 addresses.
     ':scheme': url.protocol.slice(0, -1),
     ':authority': url.host,
     ':path': url.pathname,
@@ -55,7 +55,7 @@ function sendRequest(
     connection.hasAnswered = true;
     Object.assign(headers, received);
   };
-  // An error without a body comes in the first headers, any other end in the last ones.
+  // An error without a body arrives in the headers; any other status arrives in the trailers.
   stream.on('response', collectHeaders);
   stream.on('trailers', collectHeaders);
   stream.end(Buffer.concat([prefix, message]));
@@ -110,7 +110,7 @@ export function exchange(
 }
 
 /**
- * Yields each message of the answer. No more is taken from the connection than the caller consumes.
+ * Yields each message of the response, with backpressure.
  * @throws as {@link exchange}; the signal's reason
  */
 export async function* receiveMessages(

@@ -1,4 +1,4 @@
-/** One HTTP/2 connection to one endpoint, kept open, for single gRPC calls; with limits for every stage and for the answer. */
+/** One HTTP/2 connection to one endpoint, kept open, for single gRPC calls; with limits forevery stage and for the answer. */
 
 import type { SecureContext } from 'node:tls';
 import { getErrorCode } from '../base/errors.ts';
@@ -34,7 +34,7 @@ export interface EndpointOptions {
 
 export class GrpcConnection {
   readonly url: string;
-  /** PEM of the server's certificates as last seen, leaf first; there also when they were refused. */
+  /** PEM of the server's most recent certificates, leaf first, even if they were rejected. */
   readonly chain: string[] = [];
   readonly #address: Address;
   readonly #credentials: TlsCredentials;
@@ -45,7 +45,7 @@ export class GrpcConnection {
   #current: Connection | undefined;
   #isClosed = false;
 
-  /** @throws EndpointError for something that is no http(s) URL */
+  /** @throws EndpointError unless it is an http(s) URL */
   constructor(url: string, credentials: TlsCredentials, { dial, timeouts }: EndpointOptions = {}) {
     this.url = url;
     this.#address = parseAddress(url);
@@ -65,7 +65,7 @@ export class GrpcConnection {
     return this.#address.host;
   }
 
-  /** Ends the connection for good: requests under way fail, and later ones too. */
+  /** Closes the connection permanently: pending and later requests fail. */
   close(): void {
     this.#isClosed = true;
     this.#opening?.then(
@@ -75,11 +75,11 @@ export class GrpcConnection {
   }
 
   /**
-   * Sends one request; repeats it once where that is safe: on a kept connection that the server had closed meanwhile,
-   * and where a close right after the handshake may have swallowed the alert that says why.
+   * Sends one request. Retries once where that is safe: if the server had closed a reused connection, or if a close
+   * right after the handshake may have hidden the alert.
    * @param path `/SERVICE/METHOD`
-   * @param limits of a request that takes longer, or has a larger answer, than usual
-   * @returns the message of the answer
+   * @param limits for a request that takes longer, or has a larger response, than usual
+   * @returns the response message
    * @throws EndpointError
    */
   protected async call(path: string, message: Buffer, limits: Partial<ExchangeLimits> = {}): Promise<Buffer> {

@@ -1,7 +1,7 @@
 /**
- * Is a verified certificate the one of the host that was dialled? By the rules of Go, in which etcd and all its clients are
- * written (crypto/x509 VerifyHostname): a subject alternative name is required, the common name never counts. Node alone
- * would fall back to the common name and report "fine" where every etcd client fails.
+ * Checks that a verified certificate matches the dialed host, by Go's rules (crypto/x509 VerifyHostname), which etcd
+ * and its clients use: a SAN is required, and the common name never counts. Node would fall back to the common name and
+ * accept certificates that every etcd client rejects.
  */
 
 import type { X509Certificate } from 'node:crypto';

@@ -7,7 +7,7 @@ import { GrpcConnection } from './grpc.ts';
 import type { ExchangeLimits } from './grpc-request.ts';
 import { encodeMessage, Message } from './protobuf.ts';
 
-/** etcd takes values of 1.5 MB, unless its settings allow more. */
+/** etcd accepts values of 1.5 MB by default, and more if configured. */
 const MAX_VALUE = { maxBytes: 1 << 24 };
 /** For a thousand keys or a megabyte at once, also on an SD card. */
 const BULK = { ...MAX_VALUE, timeoutMs: 20_000 };
@@ -15,7 +15,7 @@ const BULK = { ...MAX_VALUE, timeoutMs: 20_000 };
 /** Without the value. */
 export interface KeyFacts {
   key: Buffer;
-  /** How often it was written since it exists. */
+  /** Number of writes since the key was created. */
   version: number;
   /** Of its last change. */
   revision: number;
@@ -29,7 +29,7 @@ export interface PresentKey {
   lease: string;
 }
 
-/** A write that applies only while the key's last change is still `revision`; 0: while there is no such key. */
+/** A write that applies only if the key was last changed at `revision`; 0: only if the key does not exist. */
 export interface Replacement extends PresentKey {
   key: Buffer;
 }
@@ -68,7 +68,7 @@ function buildTransaction(writes: readonly Replacement[]): { request: Fields; re
 }
 
 export class KeyClient extends GrpcConnection {
-  /** @param lease the key vanishes with it @throws EndpointError */
+  /** @param lease the key is deleted when it expires @throws EndpointError */
   put(key: string | Buffer, value: string | Buffer, lease?: string): Promise<void> {
     return this.request('KV/Put', { 1: key, 2: value, 3: lease === undefined ? undefined : BigInt(lease) });
   }

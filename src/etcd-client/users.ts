@@ -39,7 +39,11 @@ export async function changeUsers(client: EndpointClient, { method, request }: U
   await client.askAuth(method, encode(password === undefined ? request : { ...request, 2: password }), true);
 }
 
-/** Whether etcd has a user that a replay made, under another password. While users are off it cannot be compared. @throws EndpointError */
+/**
+ * Whether a user that a replay created exists with a different password. Cannot be checked while authentication is
+ * disabled.
+ * @throws EndpointError
+ */
 export async function hasOtherPassword(client: EndpointClient, name: string, password: string): Promise<boolean> {
   if (!hasOwnLogin(await readUsers(client), name)) return false;
   return client.askAuth('Authenticate', encode({ 1: name, 2: password })).then(

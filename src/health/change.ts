@@ -32,8 +32,8 @@ const CONNECTION_FAILURES: readonly FailureKind[] = ['silent', 'closed', 'timeou
 /** etcd stopped waiting for its own proposal (api/v3rpc/rpctypes/error.go). Older releases pass Go's context errors through. */
 const ABANDONED = /timed out|deadline exceeded|canceled|leader changed|server stopped/;
 /**
- * Refusals that end by themselves. Members count as connected only after 5 s (etcd's HealthInterval), and a learner is promoted once it
- * has nine tenths of the leader's log (server/etcdserver/server.go).
+ * Transient refusals. Members count as connected only after 5 s (etcd's HealthInterval), and a learner can be promoted
+ * once it has 90% of the leader's log (server/etcdserver/server.go).
  */
 const TEMPORARY = [
   /no leader|not leader|proposal dropped|too many requests|auth store is old/,
@@ -99,7 +99,7 @@ export const changeCluster = <T>(
   options: ChangeOptions,
 ): Promise<T> =>
   retryChange(async () => {
-    // Settled here, or the next member would be asked without a fresh read.
+    // Errors are captured here, or the next member would be asked without a fresh read.
     const [result] = await askWithQuorum(target, (client) => Promise.allSettled([attempt(client)])).catch(
       (thrown: unknown) => {
         throw thrown instanceof EndpointError ? new NoQuorumError(thrown.stage, thrown.kind, thrown.message) : thrown;
@@ -112,7 +112,7 @@ export const changeCluster = <T>(
 const TRANSFER_MS = 5000;
 
 /**
- * Moves leadership away from a member, if it still leads. Callers only save an election by it, so a failure is ignored.
+ * Moves leadership away from a member, if it still leads. This only avoids an election, so a failure is ignored.
  * @param ids decimal
  * @throws the signal's reason
  */

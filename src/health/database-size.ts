@@ -1,4 +1,4 @@
-/** How full the members' databases are, and when they will be. Pure. */
+/** How full the members' databases are, and when they will reach their quota. Pure. */
 
 import { DAY_MS, HOUR_MS } from '../base/time.ts';
 
@@ -11,14 +11,14 @@ export function getQuota({ 'quota-backend-bytes': value = 0 }: Readonly<Record<s
   return bytes === 0 ? DEFAULT_QUOTA_BYTES : bytes > 0 ? bytes : undefined;
 }
 
-/** What the largest database had in use. */
+/** Bytes in use in the largest database. */
 export interface SizeRecord {
   /** Epoch milliseconds. */
   at: number;
   bytes: number;
 }
 
-/** History that the next compaction deletes comes and goes: of each such span the smallest size counts. */
+/** The size fluctuates between compactions, so only the smallest one in each such period is kept. */
 const SPAN_MS = 6 * HOUR_MS;
 const KEPT_MS = 30 * DAY_MS;
 
@@ -28,12 +28,12 @@ export function addSize(known: readonly SizeRecord[], record: SizeRecord): reado
   const isSameSpan = last !== undefined && Math.floor(last.at / SPAN_MS) === Math.floor(record.at / SPAN_MS);
   if (isSameSpan && last.bytes <= record.bytes) return known;
   const others = isSameSpan ? known.slice(0, -1) : known;
-  // After a clock was set back, later records would count as the latest ones for ever.
+  // Drops records from the future: after the clock was set back, they would always count as the latest.
   return [...others.filter(({ at }) => at > record.at - KEPT_MS && at < record.at), record];
 }
 
 const LEAST_TIME_MS = 12 * HOUR_MS;
-/** Less growth may be history that is deleted within the hour. */
+/** Smaller growth may be history that the next compaction deletes. */
 const LEAST_GROWTH = 0.02;
 
 export interface Forecast {
@@ -59,13 +59,13 @@ export interface DatabaseSize {
   dbInUseBytes: number;
 }
 
-/** etcd refuses writes by the size of the file, free space in it included. */
+/** etcd compares the quota with the file size, including free space. */
 export const isNearQuota = ({ dbBytes }: DatabaseSize, quota: number | undefined): boolean =>
   quota !== undefined && dbBytes >= 0.8 * quota;
 
 const LEAST_FREE_BYTES = 100_000_000;
 
-/** Whether a defragmentation is worth the time during which the member does not answer. */
+/** Whether defragmentation reclaims enough space to justify blocking the member. */
 export function isWorthDefragmenting(size: DatabaseSize, quota: number | undefined): boolean {
   const free = size.dbBytes - size.dbInUseBytes;
   if (isNearQuota(size, quota)) return free >= 0.1 * size.dbBytes;

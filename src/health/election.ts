@@ -1,15 +1,15 @@
-/** A cluster that elects a leader does not serve for a moment, which is no outage. */
+/** A cluster is briefly unavailable during a leader election, which is not an outage. */
 import { pause } from '../base/parallel.ts';
 import type { ClusterHealth } from './types.ts';
 
-/** Together three times etcd's default election timeout of 1 s, within which a new leader is elected. */
+/** The polls span three times etcd's default election timeout of 1 s, enough to elect a new leader. */
 const POLLS = 6;
 const PAUSE_MS = 600;
 
 /** Enough members run, but they see no leader. */
 export const isLeaderless = ({ state, mayFail }: ClusterHealth): boolean => state === 'no-quorum' && mayFail >= 0;
 
-/** Looks again until an election must have ended. */
+/** Polls until an election must have ended. */
 export async function lookPastElection<Seen>(
   look: () => Promise<Seen>,
   isElecting: (seen: Seen) => boolean,

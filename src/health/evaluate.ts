@@ -23,7 +23,9 @@ import { forecastSize } from './database-size.ts';
 import type { ClusterHealth, HealthContext, MemberHealth, ReleaseWarning, Sample } from './types.ts';
 import { listClusterWarnings, listMemberWarnings } from './warnings.ts';
 
-/** Failures that show the member itself to be down or not serving; every other one may be a fault of ours or of the network. */
+/**
+ * Failures that prove that the member is down or not serving; any other may be caused by this client or the network.
+ */
 const DOWN: ReadonlySet<Sample['failure']> = new Set(['refused', 'silent', 'etcd']);
 
 /** Failures before anything answered at the member's address. */
@@ -62,7 +64,7 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
     daysLeft: days.length > 0 ? Math.min(...days) : undefined,
     ...(forecast && { fullInDays: forecast.days }),
     members,
-    // Advice for another upgrade would compete with the command that finishes what was started.
+    // Upgrade advice would compete with the command that resumes the unfinished operation.
     ...(options.unfinished?.length
       ? {
           unfinished: options.unfinished,
@@ -81,7 +83,7 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
   };
 }
 
-/** The oldest etcd that runs is what the cluster gets its faults from. */
+/** The oldest running release determines the cluster's known faults. */
 function rateOldest(
   members: readonly MemberHealth[],
   total: number,
@@ -105,9 +107,9 @@ function rateOldest(
 }
 
 /**
- * Whether more than half of the members are not there any more. Members that run and do not find each other, as during an election,
- * keep their data. Undefined if that cannot be told: members out of reach may serve others, and an endpoint alone does not tell how many
- * there are.
+ * Whether more than half of the members are gone. Members that run without a leader, as during an election, still have
+ * their data. Undefined if unknown: unreachable members may serve other clients, and a single endpoint does not reveal
+ * the cluster size.
  */
 export function isMajorityGone(samples: readonly Sample[], options: HealthContext): boolean | undefined {
   const { known, expected } = options;
@@ -206,7 +208,7 @@ function countVotes(members: readonly MemberHealth[], { expected = [], known }: 
     running: voting.filter((member) => member.up || !ABSENT.has(member.sample.failure)).length,
     gone: Math.max(
       voting.filter((member) => member.sample.failure === 'refused').length,
-      // It may be one of those that refuse.
+      // An unstarted member may be one of the endpoints that refuse connections.
       known?.filter((each) => !each.isLearner && each.name === '').length ?? 0,
     ),
     unseen,
@@ -263,7 +265,7 @@ function quorumInWords(state: ClusterHealth['state'], { up, total, needed, unsee
   return t`${count} up, ${up === needed ? t`none` : up - needed} may fail`;
 }
 
-/** The value that most samples have; of two equally common the first. */
+/** The most frequent value; the first one in a tie. */
 function mostCommon(values: readonly (string | undefined)[]): string | undefined {
   const known = values.filter((value) => value !== undefined);
   return [...groupBy(known, String).values()].sort((a, b) => b.length - a.length)[0]?.[0];

@@ -12,7 +12,7 @@ export interface LinkOptions {
   dial?: Dial | undefined;
   /** Used if the direct connection fails before TLS. */
   fallback?: Dial | undefined;
-  /** The member may still serve clients without TLS only, as in an adopted cluster. It is asked that way if it has no TLS. */
+  /** The member may still serve only plain HTTP, as in an adopted cluster, so that is tried too. */
   plain?: boolean | undefined;
   timeouts?: Partial<Timeouts>;
 }
@@ -28,7 +28,6 @@ export function dialFrom(transport: Transport, url: string, timeoutMs = TIMEOUTS
   };
 }
 
-/** A way to the member. */
 interface Route {
   client: EndpointClient;
   viaSsh?: true;
@@ -43,7 +42,7 @@ export class Link {
   #pending: Promise<Sample> | undefined;
   last: Sample | undefined;
 
-  /** @throws EndpointError for a URL that is none */
+  /** @throws EndpointError for an invalid URL */
   constructor(endpoint: Endpoint, credentials: TlsCredentials, options: LinkOptions = {}) {
     this.endpoint = endpoint;
     const { dial, fallback, plain, timeouts } = options;
@@ -108,7 +107,7 @@ export class Link {
     return failure;
   }
 
-  /** With a second scheme to try, the wrong one is no answer. */
+  /** While there is another scheme to try, a protocol mismatch does not count as reaching the member. */
   #leadsToMember({ reachable, failure }: Sample): boolean {
     return reachable && !(this.#isMixed && (failure === 'plain-http' || failure === 'tls-on-http'));
   }

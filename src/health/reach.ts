@@ -1,6 +1,6 @@
 /**
- * Which hosts can open TCP connections to each other: every host dials every other member's ports, and the controller the client ports.
- * Before etcd runs, "refused" means that the route is open, "timeout" that something drops the packets.
+ * Tests TCP connectivity: every host dials every other member's ports, and the controller dials the client ports.
+ * Before etcd runs, "refused" means that the route is open, and "timeout" that packets are dropped.
  */
 
 import { isIP } from 'node:net';
@@ -17,8 +17,8 @@ import DIAL_SCRIPT from './dial.sh';
 /** Channels at once on one SSH connection: below OpenSSH's MaxSessions of 10. */
 const CHANNELS = 8;
 /**
- * How often a round trip is measured again at most, and when that is not needed, milliseconds. The shortest counts, since a busy host makes
- * single ones longer.
+ * Maximum number of repeated measurements, and the round trip in milliseconds below which none is needed. The shortest
+ * counts, since a busy host delays some.
  */
 const ROUNDS = 3;
 const NEAR_MS = 10;
@@ -64,8 +64,8 @@ export async function dialMatrix(
       },
       CHANNELS,
     );
-    // Of many dials at once each waits for the others, which looks like a long way. Such ways are dialled again one by one, from one of their
-    // ends. The way from here to the host is part of every dial; its dial of itself shows how long that takes.
+    // Parallel dials delay each other, which looks like high latency. Such pairs are measured again one at a time, from
+    // one end. Every dial includes the round trip from here to the host, which the host's dial to itself measures.
     const isNear = (to: string) => (shortest.get(to) ?? 0) < NEAR_MS;
     const again = new Map(
       [...dialled].flatMap(([job, outcome]) => (job.to >= from && isAnswer(outcome) ? [[job.to, job] as const] : [])),
@@ -126,7 +126,7 @@ async function dialByScript(
   { timeoutMs, signal }: { timeoutMs: number; signal?: AbortSignal },
 ): Promise<Outcome[]> {
   const seconds = Math.max(1, Math.ceil(timeoutMs / 1000));
-  // Addresses come from a checked profile; whatever is not one does not reach the host.
+  // Addresses come from a validated profile; anything else is never sent to the host.
   const input = jobs
     .map(({ address, number }, index) => (isIP(address) === 0 ? '' : `${index} ${address} ${number}\n`))
     .join('');

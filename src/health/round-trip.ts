@@ -54,7 +54,7 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
   }
 }
 
-/** With the lease all its keys go, also those whose deletion above was cut off. */
+/** Revoking the lease deletes all its keys, including those whose deletion was interrupted. */
 async function removeKeys(run: VerificationRun, prefix: string, lease: string): Promise<void> {
   try {
     const left = await retryOnce(() =>

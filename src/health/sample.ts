@@ -45,7 +45,7 @@ async function readStatus(client: EndpointClient, seen: Partial<Sample>): Promis
     Object.assign(seen, status);
     if (errors.length > 0) seen.complaint = errors.join('; ');
   } catch (thrown) {
-    // Later versions of etcd want a permission for the status, too, when their users are on.
+    // With authentication enabled, newer etcd releases require a permission for the status too.
     if (!(thrown instanceof EndpointError) || thrown.kind !== 'denied') throw thrown;
     seen.denied = thrown.message;
   }
@@ -54,7 +54,7 @@ async function readStatus(client: EndpointClient, seen: Partial<Sample>): Promis
     seen.complaint ??= t`no leader`;
     return;
   }
-  // A learner answers no linearizable reads: it serves when it follows.
+  // A learner cannot serve linearizable reads; it is healthy if it follows a leader.
   seen.healthy = (seen.alarms ?? []).length === 0;
   if (!seen.isLearner) await readThroughQuorum(client, seen);
 }

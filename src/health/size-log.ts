@@ -14,7 +14,7 @@ export function createSizeRecorder(folder: string): (bytes: number) => Promise<r
   const path = join(folder, 'database-sizes.json');
   let known: readonly SizeRecord[] | undefined;
   return async (bytes) => {
-    // A forecast is an extra: without it, or on a full disk, the health is shown all the same.
+    // The forecast is optional: an unusable file or a full disk must not break the health report.
     const before = known ?? (await readJson(path, isSizes).catch(() => undefined)) ?? [];
     known = addSize(before, { at: Date.now(), bytes });
     if (known !== before) await writeJson(path, known).catch(() => undefined);

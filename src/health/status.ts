@@ -13,20 +13,20 @@ export interface ProfileStatus {
   state: 'healthy' | 'degraded' | 'no-quorum' | 'unknown' | 'new';
   /** "3 of 3 up, 1 may fail"; what is missing where it is new; why nothing is known. */
   text: string;
-  /** Voting members that answered, of how many, and how many more may fail; absent where nothing was learnt. */
+  /** Voting members that answered, their total, and how many more may fail; absent if unknown. */
   members?: { up: number; of: number; mayFail: number };
   /** The first certificate to expire, as far as this machine knows: also of hosts that are off. */
   expiry?: Expiry;
   /** The worst warning with its member: "pi3: connection refused". */
   remark?: string;
-  /** What speaks against the etcd that runs: "etcd 3.5.16: …". */
+  /** Warning about the running etcd release: "etcd 3.5.16: …". */
   release?: string;
 }
 
 export interface Expiry {
   /** Whole days; negative when expired. */
   daysLeft: number;
-  /** It lives so briefly that few days left are no warning yet. */
+  /** Its lifetime is so short that few remaining days are normal. */
   isShortLived?: true;
   /** "pi3: peer certificate", "the CA". */
   whose: string;
@@ -47,7 +47,7 @@ export function findFirstExpiry(
     const isShortLived = (row.state === 'fine' && isExpiryNear(daysLeft)) || undefined;
     return [{ daysLeft, whose: describeCertificate(row), isShortLived }];
   });
-  // An unverified server may be any server.
+  // The certificate of an unverified server may belong to anything.
   const seen = (health?.members ?? []).flatMap(({ name, daysLeft, isShortLived, sample }): Expiry[] =>
     daysLeft === undefined || sample.tls !== 'verified'
       ? []

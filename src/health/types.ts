@@ -31,7 +31,7 @@ export interface Sample extends Partial<StatusFields> {
   alarms: string[];
   /** etcd's own error: "no leader", "etcdserver: request timed out". */
   complaint?: string;
-  /** A linearizable read succeeded: at that moment a quorum stood behind this member. */
+  /** A linearizable read succeeded, so the member had a quorum at that moment. */
   quorumRead?: boolean;
   /** The endpoint's own certificate, leaf first. */
   chain: CertificateInfo[];
@@ -49,15 +49,15 @@ export interface MemberHealth extends Endpoint {
   lag?: number;
   /** Whole days until the first of its certificates expires; negative when expired. */
   daysLeft?: number;
-  /** Its certificates live so briefly that few days left are no warning yet. */
+  /** Its certificates have such a short lifetime that few remaining days are normal. */
   isShortLived?: true;
-  /** Why its host, which renews its certificates by itself, has not done so. */
+  /** Why automatic certificate renewal failed on its host. */
   renewalFailure?: string;
-  /** Why its host, which saves the data by itself, has no recent snapshot. */
+  /** Why its host has no recent scheduled snapshot. */
   snapshotFailure?: string;
-  /** Why its host could not write to the owner if the cluster needed help. */
+  /** Why its host cannot send alerts. */
   notifyFailure?: string;
-  /** The size of its database from which on it refuses writes; absent where that is not known. */
+  /** The database size at which it refuses writes; absent if unknown. */
   quotaBytes?: number;
   /** Warnings, worst first. */
   remarks: string[];
@@ -83,18 +83,18 @@ export interface ClusterHealth {
   remarks: string[];
   /** Operations that were started from this computer and have not finished. Absent if there are none. */
   unfinished?: readonly Unfinished[];
-  /** What speaks against the etcd that runs. Absent if nothing does. */
+  /** Warning about the running etcd release, if any. */
   release?: ReleaseWarning;
-  /** When what is needed on a bad day last worked, epoch milliseconds. */
+  /** When backups, alerts and drills last succeeded, epoch milliseconds. */
   lastWorked?: LastWorked;
 }
 
 export interface LastWorked {
-  /** They saved the data. */
+  /** Last scheduled snapshot. */
   snapshot?: number;
   /** Of the newest data that was copied out of the cluster. */
   copy?: number;
-  /** They looked after each other. */
+  /** Last run of the alert script. */
   notify?: number;
   /** A drill passed. */
   drill?: number;
@@ -104,9 +104,9 @@ export interface ReleaseWarning {
   version: string;
   /** "etcd 3.5.16: Anybody who reaches a port can stop a member." */
   text: string;
-  /** The release to take instead. */
+  /** The recommended release. */
   better?: string;
-  /** What upgrades the cluster, if it has a profile. */
+  /** The command that upgrades the cluster, if it has a profile. */
   command?: string;
 }
 
@@ -121,7 +121,7 @@ export interface RecordedCertificate {
 export interface HealthSource {
   /** Title of the pane: profile name or first endpoint. */
   title: string;
-  /** Of a profile: what is on the members' hosts beside what they present. */
+  /** With a profile: the certificates installed on the hosts, besides those that the members present. */
   recorded?: readonly RecordedCertificate[];
   /** Samples every endpoint over kept connections. Never rejects: failures are part of the result. */
   sample(): Promise<ClusterHealth>;
@@ -137,9 +137,9 @@ export interface InjectedFault {
   announced?: boolean;
 }
 
-/** How the work goes that hosts do by themselves. */
+/** Status of a timer that runs on the hosts. */
 export interface TimerReport {
-  /** By member name: why it does not go as it should. */
+  /** Failure reasons by member name. */
   failures: ReadonlyMap<string, string>;
   /** When it last worked on any host, epoch milliseconds. */
   lastAt?: number;
@@ -170,15 +170,15 @@ export interface HealthContext {
   renewsOnHosts?: boolean;
   /** Absent if the profile asks for none. */
   snapshots?: TimerReport;
-  /** Absent if the hosts are not to write to anybody. */
+  /** Absent if alerts are not configured. */
   notices?: TimerReport;
   /** When a drill last passed, epoch milliseconds. */
   drilledAt?: number | undefined;
-  /** A cluster to practise on: its release does not matter. */
+  /** A practice cluster, whose release does not matter. */
   isThrowaway?: boolean | undefined;
   /** @returns the command that upgrades the cluster */
   upgradeTo?: (version: string) => string | undefined;
-  /** By the members' settings; what a member tells itself comes first. */
+  /** From the members' settings; a quota that a member reports takes precedence. */
   quotaBytes?: number;
   /** Earlier sizes of the database, the latest last. */
   sizes?: readonly SizeRecord[];

@@ -13,7 +13,7 @@ export type ProofResult = Omit<Extract<RunEvent, { type: 'proof' }>, 'type'>;
 
 export interface VerificationOptions extends ClusterTarget {
   members: readonly Pick<Member, 'name' | 'clientUrl' | 'peerUrl'>[];
-  /** A host's own peer certificate, where its key is here: then the peer ports are dialled from that host too. */
+  /** A host's own peer certificate, where its key is here: then the peer ports are dialed from that host too. */
   peerCredentials?: (host: string) => TlsCredentials | undefined;
   /** Open connections by member name. */
   transports: ReadonlyMap<string, Transport>;
@@ -55,7 +55,7 @@ export async function check(
     await work();
   } catch (thrown) {
     const detail = formatEndpointError(thrown);
-    // Where the SSH server forbids forwarding, nothing was learnt.
+    // If the SSH server forbids forwarding, the result is unknown.
     const outcome = (thrown as EndpointError).kind === 'prohibited' ? 'unchecked' : 'failed';
     recordResult(run, { ...subject, outcome, detail });
     return false;

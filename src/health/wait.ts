@@ -27,7 +27,7 @@ export interface ClusterTarget {
   timeouts?: Partial<Timeouts>;
   /** Members may still serve clients without TLS only, as in an adopted cluster. */
   plain?: boolean;
-  /** Members are only dialled from their own hosts, since their URLs have the loopback address. */
+  /** Members are only dialed from their own hosts, since their URLs have the loopback address. */
   fromHosts?: boolean;
   /** Of the database, by the members' settings. */
   quotaBytes?: number | undefined;
@@ -119,15 +119,15 @@ export const observeCluster = (
     }
   });
 
-/** @returns undefined while they are off, and to a client that may not manage them */
+/** @returns undefined if authentication is disabled, or this client may not manage users */
 const findUsers = (links: readonly Link[]): Promise<EtcdUsers | undefined> =>
   firstOf(links, async ({ client }) => ((await client.usesAuth()) ? readUsers(client) : undefined)).catch(
     ignoreEndpointError,
   );
 
 /**
- * Asks the members with a quorum behind them, the leader first, until one answers: some requests only the leader can serve.
- * @throws EndpointError of the last one that was asked
+ * Asks the members that have a quorum until one answers, the leader first, since only it can serve some requests.
+ * @throws the last member's EndpointError
  */
 export const askWithQuorum = <T>(target: ClusterTarget, ask: (client: Link['client']) => Promise<T>): Promise<T> =>
   withLinks(target, async (links) => {
@@ -144,7 +144,10 @@ export interface WaitOptions {
   emit: Emit;
 }
 
-/** So long a host may be off the network, milliseconds. A member whose port refuses may be slow to start, and has all the time. */
+/**
+ * How long a host may be unreachable, milliseconds. A member whose port refuses connections may just be slow to start,
+ * and gets the full timeout.
+ */
 const ABSENT_MS = 30_000;
 
 /** Pauses between samples in milliseconds: short at first, because a small cluster is up within a second. */

@@ -68,7 +68,7 @@ function listSizeWarnings({ sample, quotaBytes }: Pick<MemberHealth, 'sample' | 
   ];
 }
 
-/** Later ends are guesses. */
+/** Forecasts beyond this are too uncertain to report. */
 const FORECAST_DAYS = 90;
 
 export function listClusterWarnings(
@@ -148,7 +148,7 @@ export function formatReleaseWarning({ text, better, command }: ReleaseWarning, 
 export const formatDetour = (names: readonly string[]): string =>
   t`this machine has no way of its own to ${names.join(', ')}: looked at through SSH to the host`;
 
-/** What works by itself, in a sentence each. */
+/** One sentence for each scheduled task that has succeeded. */
 export const describeLastWorked = ({ snapshot, copy, notify, drill }: LastWorked = {}): string[] => [
   ...(snapshot === undefined ? [] : [t`The hosts last saved the data at ${formatMoment(snapshot)}.`]),
   ...(copy === undefined ? [] : [t`The newest copy elsewhere has the data of ${formatMoment(copy)}.`]),

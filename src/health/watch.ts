@@ -33,9 +33,9 @@ export interface HealthSourceOptions
   /** What was put on the members' hosts: peer and client certificates are not seen on the client port. */
   recorded?: readonly RecordedCertificate[];
 
-  /** Hosts save the data by themselves. Called with each sample. */
+  /** Status of scheduled snapshots. Called with each sample. */
   checkSnapshots?: () => Promise<TimerReport>;
-  /** Hosts write to the owner when the cluster needs help. Called with each sample. */
+  /** Status of alerts. Called with each sample. */
   checkNotices?: () => Promise<TimerReport>;
 
   /** Keeps the size that the largest database has in use. @returns all that is known, the latest last */
@@ -54,7 +54,7 @@ const GRACE_MS = 200;
 /** The member list changes rarely: it is read again after this many samples. */
 const LIST_EVERY = 30;
 
-/** @throws EndpointError for an endpoint's URL that is none */
+/** @throws EndpointError for an invalid endpoint URL */
 export function createHealthSource(options: HealthSourceOptions): HealthSource {
   const links = options.endpoints.map(
     (endpoint) =>
@@ -143,7 +143,10 @@ async function askMember<T>(
   return able && ask(able.client).catch(ignoreEndpointError);
 }
 
-/** An endpoint given by address gets its member's name, also while that member is down; one of a profile keeps the profile's. */
+/**
+ * An endpoint given by address takes its member's name, even while that member is down; one from a profile keeps its
+ * name.
+ */
 function named(sample: Sample, members: readonly EtcdMember[] | undefined, byProfile: boolean): Sample {
   if (byProfile || members === undefined) return sample;
   const { endpoint, memberId } = sample;

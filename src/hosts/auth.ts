@@ -188,7 +188,7 @@ export class Login {
     return this.#turn;
   }
 
-  /** The host let the user in, so the password, if there was one, is right. */
+  /** Call after a successful login, which proves the password, if one was used. */
   rememberPassword(): void {
     if (this.#password !== undefined)
       this.#prompter.rememberAccepted(this.#passwordId, this.#account, this.#target.host, this.#password);
@@ -198,7 +198,7 @@ export class Login {
     return formatPasswordId(this.#target);
   }
 
-  /** Unlike that of a sudo password, which may be another one. */
+  /** Differs from the account id of a sudo password, which may be a different password. */
   get #account(): string {
     return `ssh ${this.#target.user}`;
   }

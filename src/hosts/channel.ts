@@ -5,7 +5,7 @@ import type { WizardError } from '../base/errors.ts';
 import type { RunningCommand } from './command.ts';
 import { dialThrough } from './dial.ts';
 
-/** What a transport needs of a login, whoever made it: ssh2 or the ssh program. */
+/** What a transport needs from a connection, whether ssh2 or the ssh program made it. */
 export interface SshConnection {
   /**
    * The command may also end with these errors.

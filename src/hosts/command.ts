@@ -12,7 +12,7 @@ export interface RunningCommand {
   stderr: Readable;
   /** Rejects if the command is lost. */
   ended: Promise<Pick<ExecResult, 'code' | 'signal'>>;
-  /** Ends the command; resolves when nothing more can be done. */
+  /** Terminates the command; resolves once termination has been attempted. */
   stop(): Promise<void> | void;
 }
 

@@ -35,7 +35,7 @@ const THROTTLED = /^(?:Not allowed at this time|Exceeded MaxStartups)/;
 const RETRIES_PER_TIMEOUT = 3;
 const THROTTLED_TIMEOUTS = 6;
 
-/** A prompt that took longer was answered by the user, or waited for another host's prompt. */
+/** A prompt that took longer than this waited for the user, or for another host's prompt. */
 const PROMPT_MS = 500;
 
 /** A direct connection, or a channel of a bastion's connection. */
@@ -172,7 +172,7 @@ async function openOnce(target: SshTarget, session: Session, route: Route, trace
         hostKey.verify(key, done);
       },
       authHandler: (methodsLeft, _partial, next) => {
-        // ssh2 takes false for "nothing left"; its types do not say so.
+        // ssh2 accepts false for "no methods left", although its types do not.
         login.next(methodsLeft).then((method) => next(method as Exclude<typeof method, false>), failWith);
       },
     });
@@ -230,7 +230,7 @@ function createHostKeyCheck(
   };
 }
 
-/** Sends what is written in one turn of the event loop in one piece: ssh2 hands over every packet by itself, and many are a few bytes. */
+/** Coalesces the writes of one event loop turn: ssh2 writes each packet separately, and many are only a few bytes. */
 function batchWrites(socket: Duplex): void {
   const write: (chunk: Uint8Array) => boolean = socket.write.bind(socket);
   socket.write = (chunk: Uint8Array) => {

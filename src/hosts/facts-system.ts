@@ -78,7 +78,7 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
     .flatMap(({ fields: [path = '', real = ''] }) => {
       const size = sizes.get(real);
       if (size === undefined) return [];
-      // The deepest one; of several on one point the last one mounted is seen.
+      // The deepest mount; of several at one mount point, the last one is visible.
       const on = mounted
         .filter(({ point }) => point === '/' || real === point || real.startsWith(`${point}/`))
         .sort((a, b) => a.point.length - b.point.length)

@@ -28,7 +28,7 @@ const NOTHING: FactQuestions = {
 
 interface GatherOptions {
   signal?: AbortSignal;
-  /** Called when the host has begun to answer, which takes it a while. */
+  /** Called when the host's output starts, well before it is complete. */
   onBegun?: () => void;
 }
 

@@ -154,7 +154,7 @@ function createChangedError(target: SshTarget, type: string, offered: string, en
   ]);
 }
 
-/** @param owner has the offered key, under another name @param entry what the target had */
+/** @param owner the entry that has the offered key under another name @param entry the target's previous entry */
 function createMovedError(target: SshTarget, owner: KnownHostEntry, entry: KnownHostEntry): WizardError {
   const [known] = listPlainNames(owner);
   const why = t`It offers the key that ${owner.file}:${owner.line} has for ${known?.name ?? t`another host`}: that host seems to have this address now.`;

@@ -111,7 +111,7 @@ export async function takeLock(transport: Transport, options: LockOptions): Prom
   };
 }
 
-/** A computer that was asleep does not know yet that another run has begun. */
+/** A controller that was suspended does not know yet that another run has taken the lock. */
 const guardTransport = (transport: Transport, lock: readonly string[], refresh: () => Promise<void>): Transport => ({
   host: transport.host,
   kind: transport.kind,

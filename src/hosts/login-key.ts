@@ -1,4 +1,4 @@
-/** The user's SSH key: found or made here, and put on hosts so that they need no password again. */
+/** Finds or creates the user's SSH key, and installs it on hosts so that they no longer need a password. */
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
@@ -17,7 +17,7 @@ export interface LoginKey {
   isNew: boolean;
 }
 
-/** Makes `~/.ssh/id_ed25519`, as ssh-keygen does, if there is no key that ssh uses by itself. @throws WizardError `state` */
+/** Creates `~/.ssh/id_ed25519`, as ssh-keygen does, if there is no default key. @throws WizardError `state` */
 export async function findOrCreateLoginKey(environment: NodeJS.ProcessEnv): Promise<LoginKey> {
   const folder = join(environment.HOME || userInfo().homedir, '.ssh');
   for (const name of DEFAULT_KEYS) {
@@ -26,7 +26,7 @@ export async function findOrCreateLoginKey(environment: NodeJS.ProcessEnv): Prom
     const text = isThere ? await readFile(`${path}.pub`, 'utf8').catch(() => '') : '';
     const publicKey = text.split('\n')[0]?.trim() ?? '';
     if (/^(?:ssh|ecdsa)-[\w@.-]+ [A-Za-z0-9+/=]+/.test(publicKey)) return { path, publicKey, isNew: false };
-    // Never replaced: it may be the way into other hosts.
+    // Never overwritten: other hosts may depend on it.
     if (isThere)
       throw new WizardError('state', t`The public half of ${path} is missing.`, {
         next: [t`Write it again, then repeat this:`, `ssh-keygen -y -f ${quote(path)} > ${quote(`${path}.pub`)}`],
@@ -40,7 +40,7 @@ export async function findOrCreateLoginKey(environment: NodeJS.ProcessEnv): Prom
   return { path, publicKey: pair.public, isNew: true };
 }
 
-/** About one in a hundred keys that ssh2 makes cannot be read, neither by itself nor by ssh. */
+/** About one in a hundred keys that ssh2 generates is unreadable, by ssh2 and by ssh. */
 export async function createLoginKeyPair(comment: string): Promise<{ private: string; public: string }> {
   const { utils } = (await import('ssh2')).default;
   for (;;) {

@@ -1,4 +1,4 @@
-/** Work done ahead in the time in which hosts answer their first questions, when this process would have nothing to do. */
+/** Warm-up work, done while this process waits for the hosts' facts. */
 import { createSecureContext, rootCertificates } from 'node:tls';
 
 /** The questions are sent by then; earlier work would delay them. */

@@ -74,7 +74,7 @@ function readFile(file: string, reading: Reading, depth = 0): ConfigLine[] {
   });
 }
 
-/** Splits `keyword value` or `keyword=value`, with comments and ssh's quotes: "…", '…' and a backslash before a blank or a quote. */
+/** Splits `keyword value` or `keyword=value`, with comments and ssh's quotes: "…", '…' and a backslash before a space or a quote. */
 function splitWords(raw: string): string[] {
   const line = raw.trim().replace(/^(\w+)\s*=\s*/, '$1 ');
   const words = line.match(/(?:"[^"]*"|'[^']*'|\\[\\"' ]|\S)+/g) ?? [];

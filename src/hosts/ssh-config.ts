@@ -101,7 +101,7 @@ function parseLine(line: string, home: string): ConfigLine {
 const PATH_START = /^(?:[/~%$]|[a-z]:[\\/]|__PROGRAMDATA__)/i;
 
 /**
- * Splits a list of paths. Neither `ssh -G` nor {@link readConfigFiles} keeps the quotes around a path with blanks, so the longest text
+ * Splits a list of paths. Neither `ssh -G` nor {@link readConfigFiles} keeps the quotes around a path with spaces, so the longest text
  * that names a file counts as one path. Where none does, a path ends before the next one.
  * @param expand makes a path absolute
  */

@@ -58,8 +58,8 @@ export async function hasKeyForSshAlone({ target, environment }: ProgramLogin): 
 }
 
 /**
- * The user's settings for a session in a terminal would fail the login, put it into the background, end quiet commands, or mix other text
- * into the messages that are read here. scp switches off most of them, too.
+ * Overrides the user's settings for interactive sessions, which could fail the login, background it, end idle commands,
+ * or mix other text into the output that is parsed here. scp disables most of them too.
  */
 const LOGIN_OPTIONS = {
   // Ends tunnels, too. With ExitOnForwardFailure, a port that the user's own ssh has in use would end the login.
@@ -132,7 +132,7 @@ export async function loginWithSsh(login: ProgramLogin): Promise<SshConnection> 
   const sharing = [
     // The user's settings served the login. Some of them, such as RemoteCommand, would replace or refuse the commands.
     ...['-F', '/dev/null', '-S', socket],
-    // Without the shared connection it must fail instead of logging in anew.
+    // Without the shared connection it must fail instead of logging in again.
     ...toOptions({ ProxyCommand: 'false', ForwardAgent: values.get('forwardagent') ?? 'no' }),
   ];
   return shareLogin(master, folder, said, (flags, ...command) =>
@@ -143,8 +143,8 @@ export async function loginWithSsh(login: ProgramLogin): Promise<SshConnection> 
 type Guest = ChildProcessByStdio<Writable, Readable, Readable>;
 
 /**
- * @param folder for what ssh itself says during a command
- * @param said by the master, which names the reason of a refused dial
+ * @param folder for ssh's own log during a command
+ * @param masterLog output of the master, which names the reason for a refused dial
  */
 function shareLogin(
   master: ChildProcess,
@@ -216,7 +216,7 @@ function shareLogin(
 
 const isOver = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null;
 
-/** The ssh that has logged in ends some moments after the commands whose connection broke. */
+/** The master exits shortly after the commands whose connection broke. */
 async function isEnding(master: ChildProcess): Promise<boolean> {
   for (let waited = 0; !isOver(master) && waited < ENDING_MS; waited += POLL_MS) await pause(POLL_MS);
   return isOver(master);

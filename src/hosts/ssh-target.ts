@@ -22,7 +22,7 @@ export interface SshTarget {
   hostname: string;
   port: number;
   user: string;
-  /** The profile names none, and it is that of this computer: the host may have another. */
+  /** The profile names no user, so the local one is assumed, which may be wrong. */
   isUserAssumed: boolean;
   identityFiles: IdentityFile[];
   /** Use only the identity files, no other keys of the agent. */

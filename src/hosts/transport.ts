@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream';
 import type { InitSystem, Privilege } from '../base/facts.ts';
 
-/** Bytes, or what opens a stream of them: data of any size then needs little memory. */
+/** Bytes, or a function that opens a stream, so that large inputs need little memory. */
 export type ExecInput = Buffer | (() => AsyncIterable<Buffer>);
 
 export interface ExecOptions {

@@ -14,9 +14,10 @@ import { toPem } from './pem.ts';
 import { readPrivateKey } from './private-key.ts';
 
 /**
- * How long before its issue a certificate begins. Hosts without a clock chip boot with the last time they saved: fake-hwclock does so
- * hourly, and a machine whose clock runs in local time is up to 14 hours off. With kubeadm's five minutes a cluster that loses
- * power in its first hour would refuse its own certificates. For a private CA a longer past has no drawback.
+ * Certificates are backdated by this much. Hosts without a real-time clock boot with the last saved time (fake-hwclock
+ * saves it hourly), and a clock that runs in local time is up to 14 hours off. With kubeadm's five minutes, a cluster
+ * that loses power in its first hour would reject its own certificates. For a private CA, longer backdating has no
+ * drawback.
  */
 const BACKDATE_MS = DAY_MS;
 

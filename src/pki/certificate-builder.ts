@@ -87,8 +87,8 @@ export function buildRequest(
 }
 
 /**
- * 16 bytes, positive, 126 bits of them random, so that serials of two CAs, or of one whose records were lost, never meet. RFC 5280,
- * 4.1.2.2 allows 20 bytes; the CA/Browser Forum asks for 64 random bits.
+ * 16 bytes, positive, with 126 random bits, so that serials never collide, even between CAs or after records were lost.
+ * RFC 5280, 4.1.2.2 allows 20 bytes; the CA/Browser Forum requires 64 random bits.
  */
 function createSerial(): Buffer {
   const serial = randomBytes(16);

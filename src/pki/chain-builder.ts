@@ -10,7 +10,7 @@ import { createProblem, type VerifyProblem } from './problems.ts';
 import { findSignatureProblem, isGoKey } from './signature-check.ts';
 import { findValidityProblem } from './validity-check.ts';
 
-/** Go's maxChainSignatureChecks, a limit on bundles made to waste time. */
+/** Go's maxChainSignatureChecks, which limits the work on malicious bundles. */
 const MAX_SIGNATURE_CHECKS = 100;
 
 export interface ChainInput {

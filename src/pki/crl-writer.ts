@@ -4,11 +4,11 @@ import { bigInteger, bitString, integer, objectId, rawSequence, sequence, time, 
 import { OID } from './oids.ts';
 
 /**
- * In DER and of version 2, which every release of etcd reads; since 3.6 it reads nothing else. At each handshake etcd looks for the serial
- * numbers in it and for nothing more: neither signature nor dates (checkCRL in its client/pkg/transport). So the list needs no key of a
- * CA, which may be elsewhere. It has an empty signature, which a key made for the moment could not improve, and no end, so that it cannot
- * expire. What protects it is who may write to its folder.
- * @param issuer for people who read it
+ * Writes a version 2 CRL in DER, which every etcd release reads; since 3.6 it reads nothing else. At each handshake
+ * etcd checks only the serial numbers, not the signature or dates (checkCRL in its client/pkg/transport). So no CA key
+ * is needed, which may be elsewhere. The signature is empty, since a throwaway key would add nothing, and there is no
+ * next update, so the list cannot expire. It is protected by the permissions of its folder.
+ * @param issuer informational only
  * @param revoked `serial` in hex, `at` in epoch milliseconds; never empty
  */
 export function writeCrl(issuer: string, revoked: readonly { serial: string; at: number }[]): Buffer {

@@ -1,4 +1,4 @@
-/** Judges the dates of a certificate. Health, plan and doctor ask here. Pure. */
+/** Evaluates the dates of a certificate, for health, plan and doctor. Pure. */
 
 import { DAY_MS } from '../base/time.ts';
 
@@ -22,7 +22,10 @@ export const getValidity = ({ notBefore, notAfter }: Dates, now: number): 'not-y
 export const getLifeShare = ({ notBefore, notAfter }: Dates, now: number): number =>
   (now - notBefore) / Math.max(1, notAfter - notBefore);
 
-/** Shares of life from which on a certificate is due for renewal. A CA is later: certificates below it cannot outlive it. */
+/**
+ * Fraction of its lifetime after which a certificate is due for renewal. A CA is due later; certificates below it
+ * cannot outlive it.
+ */
 const DUE = { leaf: 2 / 3, ca: 0.9 } as const;
 
 export const isRenewalDue = (info: Dates & { isCa: boolean }, now: number): boolean =>
@@ -36,8 +39,8 @@ export const getDueTime = ({ notBefore, notAfter, isCa }: Dates & { isCa: boolea
 const EXPIRY_DAYS = 30;
 
 /**
- * Few days left are a warning, but not for certificates that live no longer (Vault issues such for hours or days): those once they
- * are due for renewal.
+ * Whether to warn about the remaining days. Short-lived certificates (Vault issues them for hours or days) get a
+ * warning only once they are due for renewal.
  */
 export const isExpiryNear = (daysLeft: number, isShortLived = false): boolean =>
   daysLeft <= EXPIRY_DAYS && !isShortLived;
@@ -47,7 +50,8 @@ export const isShortLived = (info: Dates & { isCa: boolean }, now: number): bool
   countDaysLeft(info.notAfter, now) <= EXPIRY_DAYS && !isRenewalDue(info, now);
 
 /**
- * True if a host that renews its certificates by itself has replaced this one: together with the one that it presents, which is newer.
+ * True if automatic renewal on the host has replaced this certificate. A host renews all its certificates together, so
+ * a newer presented one proves it.
  */
 export const isReplacedByHost = (
   { notBefore }: Pick<Dates, 'notBefore'>,

@@ -13,7 +13,7 @@ export interface Extension {
   value: Buffer;
 }
 
-/** @param pathLength how many CAs may stand between this one and a leaf; undefined for no limit */
+/** @param pathLength how many CAs may be between this one and a leaf; undefined for no limit */
 export function basicConstraints(ca: boolean, pathLength?: number): Extension {
   const value = ca ? sequence(boolean(true), ...(pathLength === undefined ? [] : [integer(pathLength)])) : sequence();
   return { id: OID.basicConstraints, critical: true, value: toDer(value) };

@@ -72,7 +72,7 @@ function hasBetween(text: string, sought: string, from: number, to: number): boo
   return found >= 0 && found < to;
 }
 
-/** Go's decoder ignores line breaks; encoding/pem also removes blanks. */
+/** Go's decoder ignores line breaks; encoding/pem also removes spaces. */
 function decodeBase64(text: string): Buffer | undefined {
   const bare = text.replace(/[ \t\r\n]+/g, '');
   return isBase64(bare) ? Buffer.from(bare, 'base64') : undefined;

@@ -7,7 +7,7 @@ import { expectTag, readSequence, TAG } from './der-reader.ts';
 
 const CURVES: Readonly<Record<string, string>> = { 'ecdsa-p256': 'prime256v1', 'ecdsa-p384': 'secp384r1' };
 
-/** libuv has four threads for keys, files and name look-ups; one stays free for the latter two. */
+/** libuv has four threads for keys, files and name lookups; one stays free for the latter two. */
 const KEYS_AT_ONCE = Math.max(1, Math.min(3, availableParallelism()));
 
 const generate = promisify(generateKeyPair);

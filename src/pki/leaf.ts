@@ -9,10 +9,10 @@ import { toPem } from './pem.ts';
 import type { IssuedLeaf, LeafSpec } from './types.ts';
 
 /**
- * Issues a certificate with a new key, followed by the intermediates that a server sends with it. A certificate that would outlive
- * its CA ends with it.
+ * Issues a certificate with a new key, followed by the intermediates that a server sends with it. Its validity is
+ * capped at the CA's.
  * @param now epoch milliseconds
- * @throws WizardError `pki` when the CA has expired or a name cannot stand in a certificate
+ * @throws WizardError `pki` if the CA has expired or a name is not valid in a certificate
  */
 export async function issueLeaf(ca: OpenCa, spec: LeafSpec, now: number): Promise<IssuedLeaf> {
   assertValid(ca, now);

@@ -1,11 +1,11 @@
 /**
  * Checks name constraints of CAs by Go's rules (crypto/x509 constraints.go): they bind every DNS name and address of every certificate
- * below, not just the name that was dialled. Constraints on mail addresses and URIs are skipped: etcd uses neither.
+ * below, not just the name that was dialed. Constraints on mail addresses and URIs are skipped: etcd uses neither.
  */
 import type { Certificate } from './certificate.ts';
 import { formatIp, parseIp } from './ip.ts';
 
-/** Go's own limit before 1.26 (MaxConstraintComparisions) on certificates made to waste time. */
+/** Go's limit before 1.26 (MaxConstraintComparisions) on the work for malicious certificates. */
 const MAX_COMPARISONS = 250_000;
 
 /** The fields that the check needs, so that names can be checked before a certificate is signed. */

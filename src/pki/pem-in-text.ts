@@ -1,4 +1,4 @@
-/** PEM and base64 as other programs and mails pass them on, with each mark on a line of its own again. */
+/** Restores PEM and base64 that other programs or mails have reformatted. */
 
 const MARK = /(-----(?:BEGIN|END) [A-Z0-9 ]{1,64}-----)/;
 const JOINED = /-----END [A-Z0-9 ]{1,64}----------BEGIN /;
@@ -6,7 +6,10 @@ const HEADER = /^[A-Za-z-]+: /;
 /** A SEQUENCE of 128 bytes or more, as every certificate and key, or "-----BEGIN", in base64. */
 const BASE64 = /^(?:MI|LS0tLS1CRUdJTi)[A-Za-z0-9+/]{100,}={0,2}$/;
 
-/** Vault prints PEM in a table or in JSON, a mail quotes it, a form drops its line breaks. What is whole stays as it is. */
+/**
+ * Puts each PEM marker on its own line: Vault prints PEM in a table or in JSON, mails quote it, forms drop its line
+ * breaks. Intact PEM is unchanged.
+ */
 export function restoreMarks(text: string): string {
   const isWhole = text.split(/\r\n|\n|\r/).every((line) => {
     const parts = line.trim().split(MARK);
@@ -30,7 +33,7 @@ const cleanBody = (body: string): string =>
 
 const unescapeBreaks = (text: string): string => text.replace(/\\r|\\n/g, '\n');
 
-/** What stands in a text as base64 without marks: in a mail, in a CA's JSON, in a secret of Kubernetes. */
+/** Finds base64 without PEM markers, as in a mail, a CA's JSON or a Kubernetes secret. */
 export const findBase64 = (text: string): Buffer[] =>
   unescapeBreaks(text)
     .replace(/^[> \t]+/gm, '')

@@ -17,7 +17,7 @@ const MAX_BLOCKS = 1000;
 const MARKER = /^-----(BEGIN|END) ([A-Z0-9 ]{1,64})-----$/;
 
 /**
- * Reads every block. Tolerates CRLF, a byte-order mark, blanks at line ends and text around blocks, as openssl does.
+ * Reads every block. Tolerates CRLF, a byte-order mark, spaces at line ends and text around blocks, as openssl does.
  * @throws WizardError `bad-input` that names what the text holds instead, or the damaged line
  */
 export function readPem(text: string, what = 'certificate'): PemBlock[] {

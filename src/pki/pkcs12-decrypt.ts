@@ -9,7 +9,7 @@ import { OID } from './oids.ts';
 import { unreadablePkcs12, wrongPassword } from './pkcs12-errors.ts';
 import { deriveKey } from './pkcs12-kdf.ts';
 
-/** Above what any program writes. A file that asks for more only keeps the machine busy. */
+/** More than any program writes. Limits the work on malicious files. */
 const MAX_ITERATIONS = 1_000_000;
 /** Bytes of the longest digest and key; each further block would cost all iterations again. */
 export const MAX_LENGTH = 64;

@@ -82,7 +82,7 @@ function decryptData(wrapper: Der | undefined, passphrase: string, password: Buf
 }
 
 /**
- * Checks the MAC, which tells a wrong password from damage.
+ * Checks the MAC, which distinguishes a wrong password from damage.
  * @returns the encoded password: programs encode an empty one as two zero bytes or as none
  */
 function checkPassword(mac: Der, safe: Buffer, passphrase: string): Buffer {

@@ -26,7 +26,10 @@ import { readPemCertificates } from './pem.ts';
 import { deriveKey, encodePassword } from './pkcs12-kdf.ts';
 import { hasMatchingKey, readPrivateKey } from './private-key.ts';
 
-/** The same for encryption and MAC, since a thief attacks the weaker. node has no fast form of the MAC's derivation. */
+/**
+ * The same for encryption and MAC, since an attacker targets the weaker one. Node has no fast implementation of the
+ * MAC's derivation.
+ */
 const ITERATIONS = 100_000;
 
 export interface Pkcs12Options {

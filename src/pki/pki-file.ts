@@ -50,7 +50,7 @@ export function readPkiFile(bytes: Buffer): PkiFile {
 /** First bytes of Java's own keystores, JKS and JCEKS. Newer ones are PKCS#12 under the same name. */
 const KEYSTORES = ['feedfeed', 'cececece'];
 
-/** Other files that a CA's desk sends, by their first bytes. */
+/** Other files that CA operators send, by their first bytes. */
 const ARCHIVES: readonly [start: string, what: string, command: string][] = [
   ['PK\x03\x04', t`This is a ZIP archive.`, 'unzip FILE'],
   ['\x1f\x8b', t`This is a compressed file.`, 'tar -xzf FILE'],

@@ -104,8 +104,8 @@ export const isEncryptedKey = (keyPem: string): boolean =>
   /-----BEGIN ENCRYPTED PRIVATE KEY-----|^Proc-Type: 4,ENCRYPTED/m.test(keyPem);
 
 /**
- * Writes PKCS#8 under AES-256 with 600,000 rounds of PBKDF2, which openssl and node read. openssl's own 2048 rounds hardly slow
- * down a thief with a graphics card.
+ * Writes PKCS#8 under AES-256 with 600,000 rounds of PBKDF2, which openssl and Node read. openssl's default of 2048
+ * rounds hardly slows a GPU attack.
  * @throws WizardError `bad-input` when the passphrase is empty or the key cannot be read
  */
 export function encryptKey(keyPem: string, passphrase: string): string {

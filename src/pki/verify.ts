@@ -25,7 +25,7 @@ export interface VerifyInput {
   roots: string;
   /** The leaf's side of the handshake. */
   purpose: Purpose;
-  /** The DNS name or address that was dialled; absent where Go checks none, as a server of its clients. */
+  /** The DNS name or address that was dialed; absent where Go checks none, as a server of its clients. */
   name?: string;
   /** Epoch milliseconds. */
   now: number;
@@ -71,7 +71,7 @@ export function verifyLikeGo({
   return { ok: false, problems: uniqueBy(problems, ({ code, message }) => `${code} ${message}`) };
 }
 
-/** Verifies a certificate for every side that its role takes in a handshake: etcd's servers are clients too. */
+/** Verifies a certificate forevery side that its role takes in a handshake: etcd's servers are clients too. */
 export function verifyForRole(role: LeafRole, input: Omit<VerifyInput, 'purpose'>): VerifyResult {
   const served = role === 'client' ? undefined : verifyLikeGo({ ...input, purpose: 'server' });
   return served?.ok === false ? served : verifyLikeGo({ ...input, purpose: 'client' });

@@ -34,7 +34,7 @@ export const ca = z.strictObject({
       /** Absent: an external CA signs requests. */
       keyFile: line(t`a path`).optional(),
       chainFile: line(t`a path`).optional(),
-      /** The member on which these files lie; absent: on this machine. */
+      /** The member that has these files; absent: this machine. */
       host: memberName.optional(),
       /** Sign a CA of etcd's own with it, which then is all that members trust. */
       intermediate: z.boolean().default(false),

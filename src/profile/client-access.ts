@@ -1,4 +1,4 @@
-/** Which clients may do everything, and which only what the profile says. */
+/** Which clients have full access, and which are limited by the profile. */
 import { t } from '../base/language.ts';
 import { usesKubeadmLayout } from './kubeadm.ts';
 import type { Parsed, ReportProblem } from './schema.ts';
@@ -6,11 +6,11 @@ import type { Parsed, ReportProblem } from './schema.ts';
 type Client = Parsed['certificates']['clients'][number];
 type Clients = { certificates: { clients: readonly Client[] } };
 
-/** Then etcd's own users are on. */
+/** Limited clients require etcd's authentication. */
 export const hasLimitedClients = ({ certificates: { clients } }: Clients): boolean =>
   clients.some(({ access }) => access !== undefined);
 
-/** Those first that may do everything by their certificate alone. */
+/** Clients whose certificate alone grants full access come first. */
 export const listClientsByRights = ({ certificates: { clients } }: Clients): Client[] => {
   const isLimited = ({ access, anonymous }: Client) => Number(access !== undefined || anonymous === true);
   return [...clients].sort((a, b) => isLimited(a) - isLimited(b));

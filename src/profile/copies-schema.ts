@@ -16,7 +16,7 @@ export type CopyPlace =
   | { kind: 'disk'; folder: string }
   | { kind: 's3' };
 
-/** @returns undefined for what is none */
+/** @returns undefined if it is invalid */
 export function parseCopyPlace(to: string): CopyPlace | undefined {
   const [, user, host, port, path] = SSH.exec(to) ?? [];
   if (user !== undefined && host !== undefined && path !== undefined)

@@ -50,7 +50,7 @@ function checkHosts(parsed: Parsed, report: ReportProblem): void {
   const peerPort = (each: (typeof hosts)[number]) => each.peerPort ?? parsed.etcd.peerPort;
 
   reportRepeated(report, ['hosts'], hosts, 'name', t`a name of its own; % has the same`);
-  // Two names that a file system or a reader may take for one.
+  // Names that a file system or a user could confuse.
   const different = t`a name that differs from %’s by more than upper and lower case`;
   reportRepeated(report, ['hosts'], hosts, 'name', different, ({ name }) => name.toLowerCase());
   // Members may share an address only with ports of their own (one machine, as `try` has it).

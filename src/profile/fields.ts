@@ -6,7 +6,7 @@ import { isHostile } from '../base/clean.ts';
 import { t } from '../base/language.ts';
 import { isCertificateName, isDnsName, isUnspecified, MEMBER_NAME } from './names.ts';
 
-/** System folders: no place for keys or data. */
+/** System folders, which must not hold keys or data. */
 const SYSTEM_FOLDERS = new Set(
   '/ /bin /boot /dev /etc /home /lib /lib64 /media /mnt /opt /proc /root /run /sbin /srv /sys /tmp /usr /var /var/lib /var/log /var/run /etc/ssl /etc/ssh /etc/systemd /etc/init.d /usr/bin /usr/lib /usr/local /usr/local/bin /usr/share'.split(
     ' ',
@@ -58,7 +58,7 @@ export const httpUrl = (expected: string) =>
   textOf(expected, (text) => {
     const url = URL.parse(text);
     if (url === null || !/^https?:$/.test(url.protocol) || url.username !== '' || url.password !== '') return false;
-    // URL takes hosts such as "a;reboot", which would be harm in a command that is pasted.
+    // `URL` accepts hosts such as "a;reboot", which would be dangerous in a pasted command.
     return /^([A-Za-z0-9_.-]+|\[[0-9a-f:.]+\])$/.test(url.hostname);
   });
 export const sha256 = z.string().regex(/^[0-9a-f]{64}$/, t`a SHA-256 sum: 64 hexadecimal digits`);

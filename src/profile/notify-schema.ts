@@ -1,4 +1,4 @@
-/** Schema of the profile's `notify` section: to whom the hosts write when the cluster needs help. Without its secret. */
+/** Schema of the profile's `notify` section: where the hosts send alerts. Without its secret. */
 
 import * as z from 'zod';
 import { LANGUAGES, type Language, t } from '../base/language.ts';
@@ -13,12 +13,12 @@ export const notify = z
   .strictObject(
     {
       to: line(FORMS).refine((text) => findService(text) !== undefined, FORMS),
-      /** Of mail. */
+      /** Mail server. */
       server: line(MAIL_SERVER).refine(isMailServer, MAIL_SERVER).optional(),
       login: line(LOGIN)
         .regex(/^[^\s:"\\]+$/, LOGIN)
         .optional(),
-      /** Of the messages: as the program spoke when they were set up. */
+      /** Language of the alerts: the user's language at setup. */
       language: oneOf(Object.keys(LANGUAGES) as [Language, ...Language[]]).default('en'),
     },
     { error: t`settings such as { to: ntfy:https://ntfy.sh/TOPIC }` },

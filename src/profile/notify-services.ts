@@ -1,4 +1,4 @@
-/** Services by which hosts write to their owner, as the profile names them. Light: the app's menus load it. */
+/** Alert services, as the profile names them. Keep this module light: the app's menus load it. */
 
 const SERVER = String.raw`https?:\/\/[A-Za-z0-9.-]+(?::\d+)?|https?:\/\/\[[0-9a-f:]+\](?::\d+)?`;
 const ADDRESS = `[A-Za-z0-9._%+=-]+@[A-Za-z0-9.-]+`;
@@ -13,10 +13,10 @@ const SERVICES = {
 } as const;
 export type NotifyService = keyof typeof SERVICES;
 
-/** To whom the hosts write. */
+/** Where the hosts send alerts. */
 export interface NotifyWay {
   to: string;
-  /** Of mail. */
+  /** Mail server. */
   server?: string | undefined;
   login?: string | undefined;
 }
@@ -42,10 +42,10 @@ export function describeWay({ to, server = '', login = '' }: NotifyWay): Record<
     mail: {
       url: server,
       to: first,
-      // Most servers let a login write under its own address only.
+      // Most servers accept only the login's own address as the sender.
       from: login.includes('@') ? login : first,
       login,
-      // As mail servers do among themselves, where no password is at stake.
+      // Without a password to protect, encryption is opportunistic, as between mail servers.
       encryption: login !== '' || server.startsWith('smtps:') ? '--ssl-reqd' : '--ssl -k',
     },
     webhook: {},
@@ -54,7 +54,7 @@ export function describeWay({ to, server = '', login = '' }: NotifyWay): Record<
   return { service, url: '', topic: '', to: '', from: '', login: '', encryption: '', program: '', ...own };
 }
 
-/** The way that {@link describeWay} described. @returns undefined for what is none */
+/** The inverse of {@link toNotifyVariables}. @returns undefined if the variables are invalid */
 export function readWay({
   service,
   url = '',

@@ -1,4 +1,4 @@
-/** From a value read from YAML to a profile with every default, or to all that is wrong with it. */
+/** Validates a value read from YAML and fills in the defaults, or lists all its problems. */
 
 import * as z from 'zod';
 import { formatList } from '../base/format.ts';
@@ -10,14 +10,13 @@ import { usesKubeadmLayout } from './kubeadm.ts';
 import { listReleaseArchives } from './releases.ts';
 import type { Parsed, ParseResult, Profile, ProfileProblem } from './schema.ts';
 import { fieldOf, profileSchema, SCHEMA_VERSION } from './schema.ts';
-/** Checks a value read from YAML and fills in defaults; on failure reports everything that is wrong at once. */
 export function parseProfile(value: unknown): ParseResult {
   const parsed = profileSchema.safeParse(value);
   if (parsed.success) {
     const problems = checkAcrossFields(parsed.data);
     return problems.length > 0 ? { ok: false, problems } : { ok: true, profile: withDefaults(parsed.data) };
   }
-  // One sentence a field is enough: the first rule that it breaks.
+  // Reports only the first broken rule for each field.
   const byField = new Map<string, ProfileProblem>();
   for (const problem of parsed.error.issues.flatMap((issue) => fromIssue(issue, value)))
     if (!byField.has(problem.field)) byField.set(problem.field, problem);
@@ -82,7 +81,7 @@ function fromIssue(issue: z.core.$ZodIssue, value: unknown): ProfileProblem[] {
   return [problem(path, `${expected}${aboutQuotes(issue, at(value, path))}`)];
 }
 
-/** YAML tells a number from a string by its quotes, which an error message does not show. */
+/** YAML distinguishes a number from a string by quotes, which an error message does not show. */
 function aboutQuotes(issue: z.core.$ZodIssue, value: unknown): string {
   const isText = issue.code === 'invalid_type' && issue.expected === 'string';
   if (isText && (typeof value === 'number' || typeof value === 'boolean') && !/"\d/.test(issue.message))

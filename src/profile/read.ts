@@ -1,4 +1,4 @@
-/** A profile's text, untrusted, read into a profile or into everything that is wrong with it, with line numbers. Pure. */
+/** Parses the untrusted text of a profile, or lists all its problems with line numbers. Pure. */
 
 import { type Document, isAlias, isNode, LineCounter, type ParsedNode, parseDocument, visit } from 'yaml';
 import { cleanLine } from '../base/clean.ts';
@@ -38,8 +38,8 @@ export interface LocatedProblem extends ProfileProblem {
 export type CheckedProfile = { ok: true; read: ReadProfile } | { ok: false; problems: LocatedProblem[] };
 
 /**
- * @param source the file as people know it, for errors
- * @throws WizardError `bad-profile` for what is not YAML at all, or a newer version's profile
+ * @param source the file's display name, for errors
+ * @throws WizardError `bad-profile` for invalid YAML, or a profile of a newer version
  */
 export function checkProfile(given: string, source: string): CheckedProfile {
   const text = restoreBlanks(given);
@@ -55,7 +55,7 @@ export function checkProfile(given: string, source: string): CheckedProfile {
   return { ok: false, problems: problems.sort((a, b) => (a.line ?? 0) - (b.line ?? 0)) };
 }
 
-/** Old editors end lines with a carriage return alone; wikis indent with no-break blanks; word processors bend quotes. */
+/** Old editors end lines with a carriage return alone; wikis indent with no-break spaces; word processors bend quotes. */
 const restoreBlanks = (text: string): string =>
   (text.includes('\n') ? text : text.replace(/[\r\u0085\u2028\u2029]/g, '\n'))
     .replace(/^[ \u00a0\u2000-\u200a\u202f\u3000]+/gm, (indent) => ' '.repeat(indent.length))
@@ -99,7 +99,7 @@ export function readUntrustedYaml(text: string, source: string, kind: string): u
 
 function problemsError(problems: readonly LocatedProblem[], source: string): WizardError {
   const count = problems.length === 1 ? t`a problem` : t`${problems.length} problems`;
-  // Else it is the change of a saved profile, in words.
+  // Otherwise the source describes a change to a saved profile.
   const isFile = /[/\\]|\.ya?ml$/i.test(source);
   return new WizardError('bad-profile', t`${cleanLine(source)} has ${count}.`, {
     why: problems.map(formatProblem).join('\n'),

@@ -1,4 +1,4 @@
-/** A profile's text with other values and the same comments. Pure. */
+/** Changes the values in a profile's text and keeps its comments. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import { Document, isAlias, isCollection, isScalar, parseDocument } from 'yaml';
 import { isObject } from '../base/objects.ts';
@@ -17,10 +17,10 @@ export function writeProfile(file: ProfileFile): string {
 }
 
 /**
- * @param text the present text
+ * @param text the current text
  * @param file the new content
- * @returns the text with the new values. Where a value changed or a field came, every other byte stays; where something
- * went, comments and order stay and the spacing is made regular.
+ * @returns the text with the new values. If values were only changed or added, every other byte is kept; if some were
+ *   removed, comments and order are kept and the spacing is normalized.
  */
 export function rewriteProfile(text: string, file: ProfileFile): string {
   const document = parseDocument(text, { schema: 'core', logLevel: 'silent' });
@@ -29,7 +29,7 @@ export function rewriteProfile(text: string, file: ProfileFile): string {
   if (spliced !== undefined && reads(spliced, wanted)) return spliced;
   merge(document, [], document.toJS(), wanted);
   const rewritten = document.toString(STYLE);
-  // Where aliases or an odd layout defeat the merge, the values count for more than the comments.
+  // If aliases or an unusual layout defeat the merge, correct values matter more than comments.
   return reads(rewritten, wanted) ? rewritten : writeProfile(file);
 }
 
@@ -59,7 +59,7 @@ function merge(document: Document, path: Path, before: unknown, after: unknown):
   }
 }
 
-/** Members keep their comments when another one goes: items are known by their name as far as they have one. */
+/** Matches items by name where they have one, so that members keep their comments when another one is removed. */
 function mergeList(document: Document, path: Path, before: unknown[], after: unknown[]): void {
   const nameOf = (item: unknown) => (isObject(item) ? (item.name ?? item.commonName) : undefined);
   const kept = [...before];

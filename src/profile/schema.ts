@@ -74,7 +74,7 @@ const etcd = z.strictObject({
   walDir: folder.optional(),
   clientPort: port.default(2379),
   peerPort: port.default(2380),
-  /** Clients may also connect without TLS, on the same port: for the time in which they change to https. */
+  /** Clients may also connect without TLS, on the same port, while they migrate to https. */
   plainHttp: z.boolean().optional(),
   metricsUrl: httpUrl(t`an http(s) URL such as http://127.0.0.1:2381`).default(METRICS_URL),
   token: line(t`a cluster token`)
@@ -160,7 +160,10 @@ export type ProfileHost = Parsed['hosts'][number];
 export type SshSettings = ProfileHost['ssh'];
 export type KeyAlgorithm = Parsed['certificates']['keyAlgorithm'];
 
-/** With every default filled in, save what only facts or a run decide (`etcd.install`, `version`, `token`, `ca.fingerprint`). */
+/**
+ * With every default filled in, except what only facts or a run decide (`etcd.install`, `version`, `token`,
+ * `ca.fingerprint`).
+ */
 export interface Profile extends Parsed {
   addressing: 'dns' | 'ip';
   etcd: Parsed['etcd'] & { dataDir: string };

@@ -61,7 +61,7 @@ export class ProfileStore {
     this.folder = join(config, 'profiles');
   }
 
-  /** Where a saved profile lies, or would. @throws WizardError `usage` for what cannot be a name */
+  /** The path of a saved profile, whether or not it exists. @throws WizardError `usage` for an invalid name */
   path(name: string): string {
     if (!PROFILE_NAME.test(name)) {
       throw new WizardError('usage', t`"${cleanLine(name).slice(0, 80)}" is neither a saved profile nor a path.`, {

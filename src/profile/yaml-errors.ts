@@ -3,7 +3,7 @@
 import { type Document, type ErrorCode, isScalar, type LineCounter, visit, type YAMLError, YAMLParseError } from 'yaml';
 import { t } from '../base/language.ts';
 
-/** More than this are the consequence of one mistake. */
+/** Further errors are usually consequences of one mistake. */
 const MOST = 9;
 
 const WORDS: Partial<Record<ErrorCode, string>> = {
@@ -19,13 +19,13 @@ const WORDS: Partial<Record<ErrorCode, string>> = {
 const QUOTE = t`a quotation mark was opened and is not closed`;
 const SHAPE = t`this line, or the one below it, is not indented as those beside it, or a bracket is not closed`;
 
-/** Slips that the parser only notices further down. */
+/** Typos that the parser only notices further down. */
 const SLIPS: readonly [RegExp, string][] = [
   [/^\s*(?:-(?=[\p{L}"'{])|[–—]\s*[\p{L}"'{])/u, t`an item of a list begins with "-" and a space`],
   [/^\s*(?:- +)?[A-Za-z]\w*(?::[\w"'[{](?!\S*:)|：| = )/, WORDS.MULTILINE_IMPLICIT_KEY ?? ''],
 ];
 
-/** After these the parser has lost its place: what it complains of below them is no mistake of its own. */
+/** After these the parser loses its place, so later errors are only consequences. */
 const ALONE: readonly ErrorCode[] = ['DUPLICATE_KEY', 'BAD_DQ_ESCAPE', 'BAD_SCALAR_START', 'MULTILINE_IMPLICIT_KEY'];
 
 /** Fields that a mapping has twice. Takes linear time, unlike the parser's own check. */

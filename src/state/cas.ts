@@ -1,6 +1,6 @@
 /**
- * CA certificates and keys in a cluster's state folder. While a rotation is on, its record says which CA signs and which ones are
- * trusted: each phase begins with one atomic write. The files get their usual names again when it is over.
+ * CA certificates and keys in a cluster's state folder. During a rotation, its record says which CA signs and which are
+ * trusted, so each phase begins with one atomic write. The files get their usual names back when it ends.
  */
 
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
@@ -21,7 +21,7 @@ const ANCHORS = ['client', 'peer'] as const;
 const ROTATION = 'rotation.json';
 
 export const getKeyFile = (anchor: Anchor): string => CA_FILES[anchor].key;
-/** Where the key of a CA waits until that CA has replaced the old one. */
+/** Holds the key of a new CA until that CA has replaced the old one. */
 export const getNextKeyFile = (anchor: Anchor): string => `next-${getKeyFile(anchor)}`;
 
 const isPart = (value: unknown): boolean => isObject(value) && typeof value.certificatePem === 'string';
@@ -109,7 +109,7 @@ export class CaFiles {
     await this.writeTrusted();
   }
 
-  /** Clients and hand-offs read the file of trusted CAs: an interrupted beginning of a phase may have left it as it was. */
+  /** Clients and hand-offs read the file of trusted CAs, which an interrupted phase change may have left outdated. */
   async writeTrusted(): Promise<void> {
     const rotation = await this.stored();
     for (const anchor of ANCHORS) {
@@ -134,7 +134,7 @@ export class CaFiles {
     await rm(this.#path(ROTATION), { force: true });
   }
 
-  /** No member is left that trusts the old CAs: the new ones take their place at once, whatever the phase. */
+  /** No member trusts the old CAs any longer, so the new ones replace them immediately, whatever the phase. */
   async conclude(): Promise<void> {
     const rotation = await this.stored();
     if (rotation === undefined) return;

@@ -1,4 +1,4 @@
-/** Client certificates that this machine issued, and where their files went. Later versions are added, never changed. */
+/** Append-only log of the client certificates that this machine issued, and of where their files were copied. */
 import { isObject, parseJson } from '../base/objects.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import { appendLine, readIfExists } from './files.ts';
@@ -9,7 +9,7 @@ interface Line {
   client: string;
   fingerprint: string;
   issuer: string;
-  /** Hex; tells CAs of one name apart. */
+  /** Hex; distinguishes CAs with the same name. */
   issuerKeyId?: string;
   /** Epoch milliseconds. */
   notAfter: number;
@@ -38,7 +38,7 @@ export class ClientLog {
     try {
       [info] = inspectCertificates(pem);
     } catch {
-      // Whoever reads the file itself reports it.
+      // The code that uses the certificate reports the error.
     }
     if (info === undefined) return;
     const {

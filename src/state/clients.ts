@@ -1,4 +1,4 @@
-/** Keys and certificates of the clients on this machine: the only keys of leaves that lie here. */
+/** Keys and certificates of the clients on this machine: the only leaf keys stored here. */
 
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
@@ -30,7 +30,7 @@ export class ClientBundles {
 
   /** One file for key and certificate, so that the pair is switched as a pair. */
   async save({ spec, ...pair }: IssuedLeaf): Promise<void> {
-    // Copies of the one before it stay valid elsewhere. Versions until 0.1.0 have not logged it.
+    // Copies of the previous certificate stay valid elsewhere, and versions up to 0.1.0 did not log it.
     const before = await readIfExists(this.#path(spec.commonName));
     if (before !== undefined) await this.#log.add(before);
     await this.#log.add(pair.certificatePem);
@@ -50,7 +50,7 @@ export class ClientBundles {
     return this.read(PROBE);
   }
 
-  /** A certificate that is being revoked, kept until every member was seen to refuse it. */
+  /** A certificate that is being revoked, kept until every member is verified to reject it. */
   async saveRevoked({ keyPem, certPem }: Required<TlsCredentials>): Promise<void> {
     await this.#write(REVOKED, { keyPem, certificatePem: certPem });
   }
@@ -88,8 +88,8 @@ export class ClientBundles {
   }
 
   /**
-   * Where a client's files lie, whether they are there or not. Certificate and key are one file, which Go's and OpenSSL's
-   * readers of either take what they want from.
+   * The paths of a client's files, whether or not they exist. Certificate and key share one file; Go and OpenSSL each
+   * read the block that they need.
    */
   paths(name: string): { ca: string; cert: string; key: string } {
     const both = this.#path(name);

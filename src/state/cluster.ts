@@ -26,7 +26,7 @@ import { OperationsFile } from './operations.ts';
 import { RequestFolder } from './requests/folder.ts';
 
 type Issued = ControllerState['issued'];
-/** Decided or learnt once; absent fields are not known yet. */
+/** Determined once; absent fields are not known yet. */
 export interface ClusterRecord {
   resolved?: Partial<Resolved>;
   bootstrappedAt?: number;
@@ -142,10 +142,10 @@ export class ClusterState {
 
   /**
    * After a successful verification.
-   * @param options.keepsAdopted adopted members may still run as they were built; else all have this cluster's configuration, save
-   *   those of a control plane
+   * @param options.keepsAdopted adopted members may still run with their original configuration; otherwise all have
+   *   this cluster's, except those of a control plane
    * @param options.caPlace of an external CA
-   * @param options.isWhole members that are down were left out otherwise
+   * @param options.isWhole false if members that are down were skipped
    */
   async markBootstrapped(
     at: number,
@@ -167,7 +167,7 @@ export class ClusterState {
     });
   }
 
-  /** Before hosts are changed: only the proof after it counts. */
+  /** Call before hosts are changed, so that only a later verification counts. */
   async forgetProof(): Promise<void> {
     await this.#update(({ provedAt: _, ...record }) => record);
   }
@@ -194,7 +194,7 @@ export class ClusterState {
     });
   }
 
-  /** @param ids hexadecimal; those of before stay */
+  /** @param ids hexadecimal; earlier ones are kept */
   async saveMemberIds(ids: readonly string[]): Promise<void> {
     await this.#update(({ memberIds = [], ...record }) => ({
       ...record,
@@ -279,7 +279,7 @@ export async function readClientCredentials(
   profile: Profile,
   state: ClusterState,
 ): Promise<Required<TlsCredentials> | undefined> {
-  // While etcd's own users are on, which a restored snapshot may bring about, root can always manage the cluster.
+  // With authentication enabled, which restoring a snapshot may cause, root can always manage the cluster.
   const names = listClientsByRights(profile).map(({ commonName }) => commonName);
   for (const commonName of unique([...names.filter((name) => name === 'root'), ...names])) {
     const bundle = await state.clients.read(commonName);
@@ -296,7 +296,7 @@ export async function readMemberAccess(
   profile: Profile,
   state: ClusterState,
 ): Promise<{ credentials: TlsCredentials; plain: boolean } | undefined> {
-  // Damaged records keep a run from being planned, but no member from being asked.
+  // Damaged records prevent planning, but must not prevent querying the members.
   const plain = await state.read().then(mayServePlain, () => false);
   const credentials = (await readClientCredentials(profile, state)) ?? (plain ? { caPem: '' } : undefined);
   return credentials && { credentials, plain };

@@ -1,4 +1,4 @@
-/** What opens the copies of snapshots outside of the cluster. Hosts and a new computer get it from here. */
+/** Secrets for the snapshot copies outside the cluster. Hosts and a new computer get them from here. */
 import { join } from 'node:path';
 import { COPY_SECRETS, type CopySecrets } from '../etcd/host-timers.ts';
 import { readIfExists, writeAtomic } from './files.ts';
@@ -19,7 +19,7 @@ export class CopyAccess {
     return secrets.password === undefined ? undefined : secrets;
   }
 
-  /** Those that are not given stay. */
+  /** Secrets that are not given are kept. */
   async save(secrets: CopySecrets): Promise<void> {
     for (const [name, text] of Object.entries(secrets)) await writeAtomic(join(this.folder, name), text, 0o600);
   }

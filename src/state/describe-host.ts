@@ -8,7 +8,7 @@ import { unique } from '../base/unique.ts';
 import { type EffectiveSetting, resolveSettings } from '../etcd/effective-settings.ts';
 import type { FileRecord, HostRecord } from './last-healthy.ts';
 
-/** Enough to tell files apart. */
+/** Enough to distinguish files. */
 const SUM_DIGITS = 16;
 
 export function describeHost(facts: HostFacts, at: number): HostRecord {

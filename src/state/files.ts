@@ -1,4 +1,4 @@
-/** Writing so that an interruption leaves the old file or the new one, never half of one. */
+/** Atomic file operations: an interruption leaves the old file or the new one, never a partial one. */
 
 import { randomBytes } from 'node:crypto';
 import type { Dirent } from 'node:fs';
@@ -23,7 +23,7 @@ export async function writeAtomic(path: string, content: string | Buffer, mode: 
     const handle = await open(temporary, 'wx', mode);
     try {
       await handle.writeFile(content);
-      // The mode given to open() is narrowed by the umask; a public file shall stay readable.
+      // The umask narrows the mode given to open(), but a public file must stay readable.
       await handle.chmod(mode);
       await handle.sync();
     } finally {
@@ -32,13 +32,13 @@ export async function writeAtomic(path: string, content: string | Buffer, mode: 
     await rename(temporary, path);
     await syncFolder(folder);
   } catch (cause) {
-    // What could not be written may not be removable either; the first error is the one that counts.
+    // Cleanup may fail too; the first error is reported.
     await rm(temporary, { force: true }).catch(() => undefined);
     throw createWriteError(path, cause);
   }
 }
 
-/** For the user alone. @param indent absent: one line @throws as {@link writeAtomic} */
+/** Readable only by the user. @param indent absent: one line @throws as {@link writeAtomic} */
 export const writeJson = (path: string, value: unknown, indent?: number): Promise<void> =>
   writeAtomic(path, `${JSON.stringify(value, null, indent)}\n`, 0o600);
 
@@ -98,7 +98,7 @@ export async function readJson<T>(path: string, isValid: (value: unknown) => val
   });
 }
 
-/** Makes the state folder of a cluster, for its user alone. */
+/** Creates a cluster's state folder, accessible only to the user. */
 export async function prepareFolder(folder: string): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 }).catch((cause: unknown) => {
     throw createWriteError(folder, cause);

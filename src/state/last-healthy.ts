@@ -1,6 +1,6 @@
 /**
- * What the cluster and its hosts were like when it was last proved healthy, so that the doctor can tell what has changed since. An
- * extra: without a usable file, or on a full disk, everything else works.
+ * The state of the cluster and its hosts when it was last verified healthy, so that the doctor can report what has
+ * changed since. Optional: everything else works without a usable file, or on a full disk.
  */
 
 import * as z from 'zod';
@@ -14,7 +14,7 @@ const fileRecord = z.object({
   access: z.string(),
   /** Beginning of the SHA-256 of a public file. */
   sum: z.string().optional(),
-  /** Of a secret file, in place of the checksum: a short password could be found by it. Host's clock. */
+  /** For a secret file, instead of a checksum, from which a short password could be guessed. By the host's clock. */
   changedAt: z.number().optional(),
 });
 
@@ -24,7 +24,7 @@ const hostRecord = z.object({
   files: z.record(z.string(), fileRecord),
   /** Of systemd or OpenRC, with drop-ins. */
   unitFiles: z.array(z.string()),
-  /** In force, by flag name; without etcd's defaults. Absent if they could not be read. */
+  /** Effective settings by flag name, without etcd's defaults. Absent if they could not be read. */
   settings: texts.optional(),
   /** By program. */
   versions: texts,
@@ -35,7 +35,7 @@ const hostRecord = z.object({
 });
 
 const schema = z.object({
-  /** `health` moves it on, too, without reading the hosts. */
+  /** `health` also updates it, without reading the hosts. */
   healthyAt: z.number(),
   /** Peer URL by member name. */
   members: texts,

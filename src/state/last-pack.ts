@@ -27,7 +27,7 @@ const getPath = ({ folder }: ClusterState): string => join(folder, 'last-pack.js
 export const readLastPack = (state: ClusterState): Promise<LastPack | undefined> =>
   readJson(getPath(state), isLastPack).catch(() => undefined);
 
-/** Leaves out what a restore makes anew (the members' certificates) and what only grows (logs). */
+/** Excludes what a restore recreates (the members' certificates) and what only grows (logs). */
 async function computeDigest(state: ClusterState, profile: Profile): Promise<string> {
   const [{ ca, clients, resolved }, ...secrets] = await Promise.all([
     state.read(),

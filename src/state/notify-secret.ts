@@ -1,4 +1,4 @@
-/** This computer's copy of the alert service's secret, for the day when no host has it any more. */
+/** This computer's copy of the alert service's secret, in case all hosts lose it. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isObject } from '../base/objects.ts';

@@ -48,7 +48,7 @@ export async function sealCluster(cluster: PackedCluster, passphrase: string): P
 
 export const isPacked = (bytes: Buffer): boolean => bytes.subarray(0, MARK.length).equals(MARK);
 
-/** @returns why a packed cluster cannot be one for this version; undefined if the file is anything else */
+/** @returns why this version cannot read the packed cluster; undefined if the file is not a pack */
 export function explainOtherPack(bytes: Buffer): string | undefined {
   // An editor may have added a byte-order mark or written UTF-16, a mail program base64.
   const start = bytes.toString('latin1', 0, 120).replace(/^(?:\u00ef\u00bb\u00bf|\u00ff\u00fe|\u00fe\u00ff)|\0/g, '');
@@ -60,7 +60,10 @@ export function explainOtherPack(bytes: Buffer): string | undefined {
     : t`A newer etcd-wizard made it. Update this one.`;
 }
 
-/** Unchecked. @returns undefined for a wrong passphrase or a damaged file, which cannot be told apart */
+/**
+ * The content is not validated.
+ * @returns undefined for a wrong passphrase or a damaged file, which are indistinguishable
+ */
 export async function openCluster(bytes: Buffer, passphrase: string): Promise<PackedCluster | undefined> {
   if (bytes.length <= CONTENT) return undefined;
   const key = await deriveKey(passphrase, bytes.subarray(SALT, NONCE));

@@ -1,6 +1,7 @@
 /**
- * What of a cluster's state folder travels in a packed file. The sender may be a stranger: a file or a field that is not listed here stays
- * behind, and commands are put together anew. `vault.json` is no part of it: whom to trust with credentials is asked on each computer.
+ * Which files of a cluster's state folder go into a pack. A pack is untrusted: files and fields that are not listed
+ * here are dropped, and commands are rebuilt. `vault.json` is excluded, since each computer must confirm where
+ * credentials are sent.
  */
 
 import { existsSync } from 'node:fs';
@@ -39,7 +40,7 @@ import { renderRequestsReadme } from './requests/readme.ts';
 
 /** Content by path in the state folder. */
 export type StateFiles = Record<string, Buffer>;
-/** @returns what is taken over: nothing of a file that does not count. @throws for a damaged file */
+/** @returns the content to keep; undefined to drop the file. @throws for a damaged file */
 type Read = (bytes: Buffer, cluster: string) => Buffer | string | undefined;
 /** Each field of T needs a decision. */
 type Fields<T> = Record<keyof T, z.ZodType>;
@@ -147,7 +148,7 @@ const getRecordSchema = (cluster: string) =>
         checksum: sha256,
         token: name,
         begunAt: z.number(),
-        // The snapshot lies elsewhere on another computer.
+        // The snapshot has a different path on another computer.
         command: z.string().transform(() => quoteAll(['etcd-wizard', 'snapshot', 'restore', cluster, 'FILE'])),
         exchanges: isSet,
       } satisfies Fields<RestoreRecord>)
@@ -183,7 +184,7 @@ const getOperationsSchema = (cluster: string) => {
         .string()
         .regex(/^\d{1,20}$/)
         .optional(),
-      // Its name may say that it is the host of before.
+      // Its name may mark it as the former host.
       retires: hostSchema.extend({ name: text }).optional(),
       formerUrls: z.array(httpUrl('')).optional(),
       client: shown.optional(),
@@ -194,7 +195,7 @@ const getOperationsSchema = (cluster: string) => {
     kind: z.enum(['replay', 'revocation', 'alerts', 'release']),
     command: z.string().transform(() => quoteAll(['etcd-wizard', 'replay', cluster])),
   });
-  // These leave nothing half done that another computer would have to know of.
+  // These leave no partial state that another computer needs to know about.
   const dropped = z.object({ kind: z.enum(['renewal', 'restart', 'drill', 'defrag', 'keys']) }).transform(() => []);
   return z.array(z.union([entry, replayed, dropped])).transform((entries) => entries.flat());
 };
@@ -250,7 +251,7 @@ const readResponse: Read = (bytes) =>
 
 const INDEX = 'requests/index.json';
 const README = 'requests/README.txt';
-/** The first that fits. The CA's certificate is the last file that is written: by it the folder counts as a cluster. */
+/** The first match applies. The CA's certificate is written last, since it marks the folder as a cluster. */
 const TRAVELLING: readonly (readonly [RegExp, Read])[] = [
   [/^cluster\.json$/, json(getRecordSchema)],
   [/^operations\.json$/, json(getOperationsSchema)],
@@ -263,7 +264,7 @@ const TRAVELLING: readonly (readonly [RegExp, Read])[] = [
   [/^clients\/\w[\w.:@-]*\.pending$/, KEY],
   [/^clients\/\w[\w.:@-]*\.password$/, (bytes) => password.parse(bytes.toString())],
   [/^requests\/index\.json$/, json(getRequestsSchema)],
-  // Written anew, since it has commands.
+  // Regenerated, since it contains commands.
   [/^requests\/README\.txt$/, () => undefined],
   [/^requests\/(?:done\/\w[\w.:-]*\/)?[^./\\\p{C}][^/\\\p{C}]{0,200}$/u, readResponse],
   [/^(?:former-ca\/\w+\/|next-)?(?:peer-)?ca-key\.pem$/, KEY],
@@ -282,7 +283,7 @@ const TRAVELLING: readonly (readonly [RegExp, Read])[] = [
 const findRule = (path: string): number => TRAVELLING.findIndex(([pattern]) => pattern.test(path));
 
 /**
- * The files that travel, in the order in which they are to be written.
+ * The files to pack or import, in the order in which they must be written.
  * @param source of the files, for messages
  * @throws WizardError `bad-input` for a damaged file
  */

@@ -1,4 +1,4 @@
-/** Where things lie on the controller, by the XDG Base Directory Specification. */
+/** Paths on the controller, by the XDG Base Directory Specification. */
 import { homedir } from 'node:os';
 import { isAbsolute, join, sep } from 'node:path';
 

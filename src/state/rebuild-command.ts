@@ -1,8 +1,8 @@
-/** Commands that go on with an operation, as a packed cluster brings them: the sender may be a stranger. */
+/** Rebuilds the commands that resume an operation, since those in a packed cluster are untrusted. */
 
 import { quote } from '../base/quote.ts';
 
-/** What the user accepted by these is asked again on another computer. */
+/** Consent given by these flags must be given again on another computer. */
 export const dropConsents = (command: string): string =>
   command.replace(/ --take-over [^\s']+| --despite-faults(?= |$)/g, '');
 
@@ -13,9 +13,9 @@ const OPTION = '--(?:address|dns-name|name|to|remove-packages)';
 const WORDS = String.raw`(?: ${OPTION}| [\w:][\w@.:=-]*| '[\w:[][\w@.:=[\]-]*')*`;
 
 /**
- * For the imported profile, without consents.
+ * For the imported profile, without consent flags.
  * @param verb as a regular expression: `member (?:add|remove)`
- * @throws for what is no such command
+ * @throws for any other command
  */
 export function rebuildCommand(command: string, verb: string, cluster: string): string {
   const parts = new RegExp(`^etcd-wizard (${verb}) ${PROFILE}(${WORDS})$`).exec(dropConsents(command));

@@ -1,7 +1,7 @@
 /**
- * Run IDs, by which a machine recognizes the locks of its own runs. A killed run leaves its locks on the hosts, and only the
- * machine it ran on can tell that it has ended. Two machines may share user and host name (`pi@raspberrypi`), so a random
- * number in the state folder identifies the machine.
+ * Run IDs, by which a machine recognizes the locks of its own runs. A killed run leaves its locks on the hosts, and
+ * only the machine it ran on can detect that it has ended. Two machines may share user and host name
+ * (`pi@raspberrypi`), so a random number in the state folder identifies the machine.
  */
 
 import { randomBytes, randomUUID } from 'node:crypto';
@@ -44,7 +44,7 @@ async function machineNumber(stateFolder: string): Promise<string> {
   const known = await readIfExists(path);
   if (known !== undefined && known !== '') return known.trim();
   const made = randomUUID();
-  // Of two runs that make it at once the later one wins; the other's locks then count as those of another machine.
+  // If two runs create it at once, the later one wins; the other's locks then count as another machine's.
   await writeAtomic(path, `${made}\n`, 0o600);
   return made;
 }

@@ -40,7 +40,7 @@ export async function readPrivateFile(named: string): Promise<string> {
     throw bad(path, explainFileError(cause).why, [`ls -l ${quote(path)}`]);
   });
   try {
-    // As ssh does with private keys: what others can read is no secret. Pipes (`<(pass …)`) have no such bits to care for.
+    // Like ssh with private keys, refuses a file that others can read. Pipes (`<(pass …)`) are exempt.
     const stats = await handle.stat();
     if (stats.isDirectory()) throw bad(path, t`It is a folder.`);
     if (stats.isFile() && isOpenToOthers(stats.mode))

@@ -11,7 +11,10 @@ const BUNDLES = [
   '/etc/ssl/cert.pem',
 ];
 
-/** Since Node 22.15. It reads the keychains of macOS and the certificate stores of Windows, where no file has what a company adds. */
+/**
+ * Since Node 22.15. It reads the macOS keychains and the Windows certificate stores, which hold company CAs that are in
+ * no file.
+ */
 const { getCACertificates } = tls as { getCACertificates?: (type: 'default' | 'system') => string[] };
 
 /** As PEM. Node's own list, which lacks what administrators added, serves only where the system has none. */
@@ -22,7 +25,7 @@ export async function readSystemCas(): Promise<string> {
     try {
       return await readFile(path, 'latin1');
     } catch {
-      // Path of another system.
+      // This system does not have that path.
     }
   }
   return tls.rootCertificates.join('\n');

@@ -1,6 +1,6 @@
 /** Replacements for terminals that only show ASCII, such as a serial console or LANG=C. */
 
-/** What stands for which symbols. All have the same width, so that columns stay aligned. */
+/** ASCII replacements for symbols. Each has the same width, so that columns stay aligned. */
 const STAND_INS: readonly (readonly [ascii: string, symbols: string])[] = [
   ['"', '«»„“”'],
   ["'", '’‘'],

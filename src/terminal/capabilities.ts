@@ -14,7 +14,7 @@ export interface StreamFacts {
 export interface Capabilities {
   /** Both streams are terminals with cursor movement, and no screen reader is in use. */
   canUseInk: boolean;
-  /** Only the 16 named colours are used. */
+  /** Only the 16 named colors are used. */
   hasColour: boolean;
   /** The terminal shows symbols beyond ASCII. */
   hasUnicode: boolean;
@@ -80,10 +80,10 @@ export function detectCapabilities(
 
 function hasColour(env: Environment, stdout: StreamFacts, dumb: boolean, { color }: TerminalChoice): boolean {
   if (color === false) return false;
-  // no-color.org: any value except an empty one disables colour, even with FORCE_COLOR.
+  // no-color.org: any value except an empty one disables color, even with FORCE_COLOR.
   if (env.NO_COLOR !== undefined && env.NO_COLOR !== '') return false;
   if (env.FORCE_COLOR !== undefined) return env.FORCE_COLOR !== '0' && env.FORCE_COLOR !== 'false';
-  // Real vt terminals are monochrome; the Linux console has the 16 colours.
+  // Real vt terminals are monochrome; the Linux console has the 16 colors.
   return stdout.isTTY === true && !dumb && !/^vt\d+/.test(env.TERM ?? '');
 }
 

@@ -1,6 +1,6 @@
 /**
- * What the build gives to Ink's packages in place of string-width and Intl.Segmenter, whose tables take 70 ms to load: the first frame
- * would wait for them, and texts without emoji or combining characters need neither.
+ * The build substitutes this for string-width and Intl.Segmenter in Ink's packages. Their tables take 70 ms to load,
+ * which would delay the first frame, and only emoji and combining characters need them.
  */
 import { displayWidth } from './width.ts';
 

@@ -7,7 +7,7 @@ export const getLineWidth = ({ isTTY, columns }: { isTTY?: boolean; columns?: nu
 
 /**
  * Commands, paths and settings, which stay whole so that they can be copied. Unlike sentences they have no commas and colons between
- * words, unlike rows of a table no columns two blanks apart.
+ * words, unlike rows of a table no columns two spaces apart.
  */
 const isCopied = (line: string): boolean =>
   /^ *(?:[a-z~./$#([]|[A-Z_]+=)/.test(line) && !/^[^'"]*(?:[:,] |[，；：])|\S {2,}[^ #]|[.:。：]$/.test(line);

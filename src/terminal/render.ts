@@ -5,7 +5,7 @@ import { type Capabilities, FRAME_MS } from './capabilities.ts';
 import { Root, renderInk, type Terminal, type WindowSize } from './ink.ts';
 import { type CursorPosition, Screen } from './screen.ts';
 
-/** Stands in for Ink's output stream and receives one frame with each write. */
+/** Replaces Ink's output stream and receives one frame with each write. */
 class FrameReceiver extends EventEmitter {
   readonly isTTY = false;
 

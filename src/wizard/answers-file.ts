@@ -41,7 +41,7 @@ export interface WizardLookups extends Partial<HostLookups> {
   checkDownload?(version: string): Promise<DownloadCheck>;
 }
 
-/** Validates each preset answer and uses the default for every other question. */
+/** Validates each preset answer and uses the default forevery other question. */
 export async function fillWizard(
   context: WizardContext,
   given: PresetAnswers,

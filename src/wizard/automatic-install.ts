@@ -10,7 +10,7 @@ import type { Answers, DownloadCheck, Hint } from './types.ts';
 /** Two or three sentences that say why the hosts' packages are not the first choice; undefined if they are, or nothing is known. */
 function findObjection({ hosts = [] }: Answers): string | undefined {
   const sources = hosts.flatMap(({ etcd }) => etcd ?? []);
-  // Another etcd is somebody's choice already, and 32-bit systems have nothing but the package.
+  // An etcd from another source was installed deliberately, and 32-bit systems have only the package.
   if (sources.some(({ from }) => from === 'elsewhere')) return undefined;
   if (hosts.some(({ arch }) => arch !== undefined && !isReleasedArch(arch))) return undefined;
   if (sources.some(({ from }) => from === 'nowhere')) return t`Not every host has a package of etcd.`;

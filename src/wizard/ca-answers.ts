@@ -26,7 +26,7 @@ export async function answerCaQuestions(
 /** The profile's `ca` section that follows from the answers. Separate CAs for peers stay, where the new CA allows them. */
 export function buildCaSection(file: ProfileFile, { state }: FilledWizard): NonNullable<ProfileFile['ca']> {
   const { ca: before, ...rest } = file;
-  // The wizard refuses hosts that a profile may have, such as loopback addresses; they are no matter of the CA.
+  // The wizard rejects some hosts that a profile may have, such as loopback addresses; they do not affect the CA.
   const { ca = {} } = buildProfile({ ...buildAnswers(rest).answers, ...state.answers });
   const own = { source: ca.source ?? 'self-signed', existing: ca.existing };
   const keepsPeers =

@@ -34,7 +34,7 @@ export function validatePath(text: string, example: string): string | undefined 
 /** On Windows `C:\Users\pi\ca.crt` or `\\nas\keys\ca.crt`. */
 const isWhole = (path: string): boolean => (isWindows() ? /^(?:[a-z]:[\\/]|\\\\[^\\]|~[\\/])/i : /^~?\//).test(path);
 
-/** Rules for every line of text in a profile. */
+/** Rules forevery line of text in a profile. */
 export const validateLine = (text: string): string | undefined => {
   if (isHostile(text)) return t`"${abbreviate(text)}" contains a control or invisible character.`;
   return text.length > MAX_LENGTH ? t`"${abbreviate(text)}" is too long: at most ${MAX_LENGTH} characters.` : undefined;

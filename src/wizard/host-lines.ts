@@ -1,4 +1,4 @@
-/** Validates the hosts of a list and adds them to those that are there. */
+/** Validates the hosts of a list and adds them to the existing ones. */
 
 import { isIP } from 'node:net';
 import { t } from '../base/language.ts';
@@ -54,7 +54,7 @@ export function parseHosts(
 export const findUnresolvedNames = (list: string | ListResult, existing: readonly HostAnswer[]): string[] =>
   listUnresolvedNames(parseHosts(list, existing));
 
-/** None while an entry is no host: another one may be a password that looks like a name. */
+/** Empty while any entry is invalid: another entry may be a password that looks like a name. */
 export const listUnresolvedNames = ({ failed }: Pick<ParsedHosts, 'failed'>): string[] =>
   failed.some(({ name }) => name === undefined) ? [] : [...new Set(failed.flatMap(({ name }) => name ?? []))];
 

@@ -40,7 +40,7 @@ export async function lookUpHosts(
   return { list, resolved: await resolveInOrder(findUnresolvedNames(list, hosts), resolveNames) };
 }
 
-/** Stops at the first unknown name: the words after it may be no hosts, and a resolver is no place for a password. */
+/** Stops at the first unknown name: later words may be passwords, which must not be sent to a resolver. */
 export async function resolveInOrder(
   names: readonly string[],
   resolveNames: HostLookups['resolveNames'],

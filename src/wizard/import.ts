@@ -1,4 +1,4 @@
-/** Imports hosts that this computer knows: from SSH's files, /etc/hosts and its neighbours in the network. */
+/** Imports hosts that this computer knows: from SSH's files, /etc/hosts and its neighbors in the network. */
 import { t } from '../base/language.ts';
 import { findClash, MAX_HOSTS, pickFreeName, validateAddress } from './hosts.ts';
 import type { HostAnswer } from './types.ts';
@@ -6,7 +6,7 @@ import type { HostAnswer } from './types.ts';
 export interface ImportableHost {
   /** For example ~/.ssh/config. */
   from: string;
-  /** As its network card says. */
+  /** From the vendor prefix of its MAC address. */
   model?: string;
   /** Jump host. */
   through?: string;
@@ -32,8 +32,8 @@ export function listOfferedHosts({ hosts }: ImportableHosts, present: readonly H
 }
 
 /**
- * Known hosts that begin as the typed text does, by name or address. They take its login.
- * @param typed empty: all of which more than the address is known
+ * Known hosts whose name or address starts with the typed text. They take its login.
+ * @param typed if empty, all hosts of which more than the address is known
  */
 export function suggestHosts(
   known: ImportableHosts,

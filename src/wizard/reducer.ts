@@ -24,7 +24,7 @@ export function startWizard(context: WizardContext = { takenNames: [] }, draft?:
   const first = context.isGuided ? 'hosts' : (QUESTIONS[0]?.id ?? 'review');
   const fresh: WizardDraft = { version: 1, answers: {}, answered: [], typed: {}, current: first };
   const { answered, typed, current, editing = false, ...kept } = draft ?? fresh;
-  // The CA on this machine, and the way to etcd's releases, are checked again at each start.
+  // The CA on this machine and access to etcd's releases are checked again at each start.
   const { caHere: _then, downloadProblem: _before, newestRelease: _older, ...before } = kept.answers;
   const answers = context.caHere === undefined ? before : { ...before, caHere: context.caHere };
   const known = isAsked(findQuestion(current), answers) ? current : first;
@@ -115,7 +115,7 @@ function forward(state: WizardState): WizardState {
 const findNew = (way: readonly Question[], { answered }: WizardState): Question | undefined =>
   way.find(({ id, kind }) => kind !== 'review' && !answered.includes(id));
 
-/** From the review or beside it. The review itself is a place, not an edit. */
+/** From the review or another page. Opening the review itself is not an edit. */
 function openQuestion({ origin: _before, ...state }: WizardState, id: QuestionId): WizardState {
   if (id !== 'review') return { ...state, current: id, editing: true, origin: state.current };
   // The user has seen the check, which takes no answer.
@@ -123,7 +123,7 @@ function openQuestion({ origin: _before, ...state }: WizardState, id: QuestionId
   return { ...state, answered: [...state.answered, ...(isSeen ? [state.current] : [])], current: id, editing: false };
 }
 
-/** A question beside those that the user is led through. */
+/** A question outside the guided sequence. */
 const isAside = ({ origin = 'review' }: WizardState): boolean => origin !== 'review';
 
 const endEdit = ({ origin = 'review', ...state }: WizardState): WizardState => ({
@@ -137,7 +137,7 @@ function back(state: WizardState): WizardState {
   const { isGuided } = state.context;
   // A clone without hosts has nothing to return to.
   if (state.editing && isGuided) return state.answers.hosts === undefined ? plain : endEdit(plain);
-  // Nor has a review with open questions.
+  // Neither has a review with open questions.
   if (state.editing && findOpenQuestion(state) === undefined) return endEdit(plain);
   const way = listWay(state);
   const at = way.findIndex((each) => each.id === state.current);

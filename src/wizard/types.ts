@@ -234,7 +234,7 @@ export type WizardAction =
   | { type: 'next'; text?: string }
   | { type: 'back' }
   | { type: 'edit'; id: QuestionId }
-  /** Adds hosts; rejected lines stay in the field. typed: what the field showed during the look-up, if not the text. */
+  /** Adds hosts; rejected lines stay in the field. typed: what the field showed during the lookup, if not the text. */
   | { type: 'addHosts'; text: string; list?: ListResult; resolved?: ResolvedNames; typed?: string }
   | { type: 'importHosts'; hosts: HostAnswer[] }
   | { type: 'editHost'; index: number; field: HostField; text: string }

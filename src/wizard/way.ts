@@ -25,7 +25,7 @@ export function applyOnlyChoices(answers: Answers): Answers {
 /** Asked of every new cluster. */
 const MAIN: readonly QuestionId[] = ['hosts', 'topology'];
 
-/** The questions that the user is led through, in this order. */
+/** The guided sequence of questions. */
 export function listWay(state: WizardState): Question[] {
   const asked = listAskedQuestions(state.answers);
   if (!state.context.isGuided) return asked;
@@ -35,7 +35,7 @@ export function listWay(state: WizardState): Question[] {
   ];
 }
 
-/** False if the default will do. Another CA than the cluster's own comes with decisions. */
+/** False if the default is enough. Any CA but the cluster's own needs decisions. */
 export function needsUser(question: Question, { context, answers, answered, typed }: WizardState): boolean {
   if (question.kind === 'review' || answered.includes(question.id)) return false;
   if (!context.isGuided || typed[question.id] !== undefined) return true;

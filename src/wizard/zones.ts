@@ -15,7 +15,7 @@ function describeQuorum(members: number): string {
   return t`${members} members: the cluster keeps working when any ${mayFail} ${mayFail === 1 ? t`is` : t`are`} down.`;
 }
 
-/** An even number costs a host more without surviving more failures. {@link describeQuorum} covers two members. */
+/** An even number costs one more host without tolerating more failures. {@link describeQuorum} covers two members. */
 export const describeEvenCount = (members: number): string | undefined =>
   members > 2 && members % 2 === 0
     ? t`${members} members survive no more failures than ${members - 1}; an odd number is better.`

@@ -1,7 +1,7 @@
-/** Passwords and tokens that are known by their form. Each pattern takes linear time. */
+/** Passwords and tokens that are recognized by their format. Each pattern takes linear time. */
 import { SECRET_WORD } from './names.ts';
 
-/** `$1` stays. */
+/** Group 1 is kept; the rest of the match is redacted. */
 const PATTERNS: readonly RegExp[] = [
   // user:password@ or a token before a host; ssh://pi@host and sftp have a name alone.
   /(:\/\/)(?!\[left out)(?:[^\s/?#@"'\\:]{0,200}:(?!\d{1,5}(?:[/?#,;"'\s\\]|$))[^\s"'\\]{1,200}|[^\s/?#@"'\\]{0,200}:[^\s/?#@"'\\]{1,200})(?=@)/g,
@@ -31,7 +31,7 @@ const PATTERNS: readonly RegExp[] = [
     `(\\bname\\\\?["']?:\\s{0,3}\\\\?["']?[\\w-]{0,40}${SECRET_WORD}\\\\?["']?,?\\s{0,80}\\\\?["']?value\\\\?["']?:\\s{0,3}\\\\?["']?)(?!\\[left out)[^\\s"'\\\\]+`,
     'gi',
   ),
-  // signed addresses
+  // Signed URLs
   /([?&](?:sig|signature|X-Amz-(?:Signature|Credential)|X-Goog-Signature|key|code)=)(?!\[left out)[^\s&"'\\]+/gi,
 ];
 

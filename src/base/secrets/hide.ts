@@ -1,6 +1,6 @@
 /**
- * The one place that knows what a secret is. All text that leaves the program passes here: what is printed, logged, stored, packed
- * or given to another program. Text of several lines passes as a whole, before it is cut.
+ * Redacts secrets. All text that leaves the program goes through here, whether printed, logged, stored, archived or
+ * passed to another program. Multiline text must be redacted before it is split.
  */
 import { hideForms } from './forms.ts';
 import { hideKeys } from './keys.ts';
@@ -9,7 +9,10 @@ import { hideNamed } from './named.ts';
 
 export const HIDDEN = '[left out]';
 
-/** Replaces secrets by a note: those of this run, private keys, and what is a password or a token by its form or name. */
+/**
+ * Replaces secrets with a placeholder: those registered in this run, private keys, and passwords and tokens recognized
+ * by format or name.
+ */
 export function hideSecrets(text: string): string {
   if (text.length > LONGEST_REPEATED) return hide(text);
   if (repeated.size >= MOST_REPEATED || changesBefore !== countChanges()) repeated.clear();
@@ -21,12 +24,12 @@ export function hideSecrets(text: string): string {
   return result;
 }
 
-/** The known ones last: a part of a longer value may be one. */
+/** Registered secrets come last, since one may be part of a longer secret. */
 const hide = (text: string): string => hideKnown(hideByForm(text), HIDDEN);
 
 const hideByForm = (text: string): string => hideNamed(hideForms(hideKeys(text), HIDDEN), HIDDEN);
 
-/** By its form alone: an ordinary word may be somebody's password. */
+/** By format only, since a registered password may be an ordinary word. */
 export const looksSecret = (text: string): boolean => hideByForm(text) !== text;
 
 /** A screen draws the same short texts many times a second. */
@@ -38,7 +41,7 @@ let changesBefore = 0;
 /** Whether {@link hideSecrets} would change the text. */
 export const hasSecret = (text: string): boolean => hideSecrets(text) !== text;
 
-/** Also finds what takes several lines. */
+/** Also finds secrets that span lines. */
 export const hideInLines = (lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : hideSecrets(lines.join('\n')).split('\n');
 

@@ -13,7 +13,7 @@ const MARK_START = new RegExp(`(?:-${GAP}){0,5}(${spread('BEGIN')}|${spread('END
 /** An RSA key of 16384 bits has 13 kB. */
 export const LONGEST_KEY = 32_768;
 
-/** Of a key's body, with the prefix of a log. */
+/** Limit for a line of a key's body, including a log prefix. */
 const LONGEST_LINE = 2000;
 
 export interface Mark {
@@ -26,7 +26,7 @@ export function* findKeyMarks(text: string): Generator<Mark> {
   for (const { index, 0: found } of text.matchAll(MARK)) {
     const from = Math.max(0, index - 200);
     const before = MARK_START.exec(text.slice(from, index));
-    // Without its beginning it is the end of a key that was cut off in front.
+    // An END marker without a BEGIN marker ends a key whose start was truncated.
     yield {
       begins: before?.[1]?.startsWith('B') === true,
       start: before === null ? index : from + before.index,
@@ -35,7 +35,7 @@ export function* findKeyMarks(text: string): Generator<Mark> {
   }
 }
 
-/** Replaces private keys by a note. @param marks of the text, if they are known */
+/** Replaces private keys with a placeholder. @param marks the text's markers, if already found */
 export function hideKeys(text: string, marks: readonly Mark[] = [...findKeyMarks(text)]): string {
   let out = '';
   let at = 0;
@@ -49,7 +49,7 @@ export function hideKeys(text: string, marks: readonly Mark[] = [...findKeyMarks
   return hideEncodedKeys(out + text.slice(at));
 }
 
-/** The last word of a line of a key, with what a log, JSON or YAML puts behind it. */
+/** The last word on a line of a key, with any suffix from a log, JSON or YAML. */
 const BODY_WORD = /(?:^|[^A-Za-z0-9+/=])([A-Za-z0-9+/]{1,1000}={0,2})(?:\\[nrt]|["',|\s]){0,20}$/;
 const BODY_HEADER = /(?:Proc-Type|DEK-Info|Comment): /;
 
@@ -60,13 +60,13 @@ export function isBodyLine(line: string): boolean {
   return word.length >= 40 || (word !== '' && line.trim().length <= word.length + 4);
 }
 
-/** @param isCut a mark stood before it: then the rest of its line and the next line belong to the key in any case */
+/** @param isCut a marker precedes it, so the rest of its line and the next line always belong to the key */
 function findBodyEnd(text: string, from: number, isCut: boolean): number {
   let end = lineEnd(text, from);
   const sameLine =
     /^(?:[A-Za-z0-9+/=]|\\[nrt]|[ \t\r])*/.exec(text.slice(from, Math.min(end, from + LONGEST_KEY)))?.[0] ?? '';
   if (from + sameLine.length < end) return from + sameLine.length;
-  // Blank lines belong to it only before more of it.
+  // Blank lines belong to the key only if more of it follows.
   for (let [first, at] = [isCut, end]; at < text.length && at - from < LONGEST_KEY; first = false) {
     const next = lineEnd(text, at + 1);
     const line = text.slice(at + 1, next);
@@ -78,7 +78,7 @@ function findBodyEnd(text: string, from: number, isCut: boolean): number {
   return end;
 }
 
-/** Where the lines of a key begin whose end is known. */
+/** Finds the first line of a key whose end is known. */
 function findBodyStart(text: string, least: number, from: number): number {
   let start = from;
   while (start > least && from - start < LONGEST_KEY) {
@@ -91,17 +91,20 @@ function findBodyStart(text: string, least: number, from: number): number {
   return start;
 }
 
-/** A longer line is cut there: searching for its end again and again would take the square of its length. */
+/** Caps the line length: searching repeatedly for the end of a long line would take quadratic time. */
 const lineEnd = (text: string, from: number): number => {
   const length = text.slice(from, from + LONGEST_KEY).indexOf('\n');
   return Math.min(text.length, from + (length < 0 ? LONGEST_KEY : length));
 };
 
-/** Shorter lines of a wrapped text follow one of this length. */
+/** In wrapped base64, shorter lines only follow one of at least this length. */
 const LEAST_ENCODED = 40;
 const IS_BASE64 = Array.from({ length: 128 }, (_, code) => /[A-Za-z0-9+/]/.test(String.fromCharCode(code)));
 
-/** Long runs of base64. Each holds a character of every 40th place, so that the others are not looked at: logs have many megabytes. */
+/**
+ * Finds long runs of base64. Each includes a position divisible by 40, so only those are tested: logs can have many
+ * megabytes.
+ */
 function* findEncoded(text: string): Generator<{ start: number; end: number }> {
   const isEncoded = (at: number): boolean => IS_BASE64[text.charCodeAt(at)] === true;
   for (let at = LEAST_ENCODED - 1; at < text.length; at += LEAST_ENCODED) {

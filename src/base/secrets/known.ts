@@ -1,9 +1,9 @@
-/** Values that this run read as secrets, from prompts, files and variables. They appear nowhere, in no form. */
+/** Secrets that this run read from prompts, files and variables. They are redacted in every encoding. */
 
-/** Everything else has them, too: hiding would damage the text and tell the secret. */
+/** Shorter values occur in any text: redacting them would damage it and reveal the secret. */
 const SHORTEST = 4;
 const SHORTEST_WORD = 6;
-/** Words of this program's own texts, which a lazy password may be. */
+/** Words in this program's own texts that are also weak passwords. */
 const OWN_WORDS = /^(?:password|passphrase|secret|token|cluster|member|healthy)$/i;
 
 const known = new Set<string>();
@@ -29,7 +29,7 @@ export function keepNamesReadable(words: readonly string[]): void {
   }
 }
 
-/** For the next run in the same process: its texts may hold ordinary words that were a password in this one. */
+/** For the next run in the same process, whose texts may contain ordinary words that were a password in this one. */
 export function forgetKnown(): void {
   known.clear();
   names.clear();
@@ -56,7 +56,7 @@ function buildPattern(): RegExp {
   return new RegExp([...new Set(forms)].sort((a, b) => b.length - a.length).join('|') || '(?!)', 'g');
 }
 
-/** Patterns of the value as it is, and as JSON, URLs, shells and base64 write it. */
+/** Patterns for the literal value and for its JSON, URL, shell and base64 encodings. */
 function listForms(secret: string): string[] {
   const plain = [
     secret,
@@ -69,7 +69,7 @@ function listForms(secret: string): string[] {
   return [...(isWord ? plain.map((each) => `(?<![\\w./-])${each}(?![\\w.-])`) : plain), ...listBase64(secret)];
 }
 
-/** The characters that stay the same whatever stands before and behind it. */
+/** The base64 characters that do not depend on the surrounding bytes. */
 const listBase64 = (secret: string): string[] =>
   [0, 1, 2].flatMap((offset) => {
     const bytes = Buffer.concat([Buffer.alloc(offset), Buffer.from(secret)]);

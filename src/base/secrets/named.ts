@@ -44,7 +44,7 @@ function findValue(text: string, nameStart: number, nameEnd: number): number | u
   return undefined;
 }
 
-/** A line of a configuration file that begins with the name. Its value may have blanks. */
+/** A line of a configuration file that begins with the name. Its value may have spaces. */
 const isSetting = (text: string, nameStart: number): boolean =>
   /(?:^|\n)[ \t]{0,40}(?:- )?["']?[\w.-]{0,40}$/.test(text.slice(Math.max(0, nameStart - 90), nameStart));
 
@@ -59,7 +59,7 @@ function measureBlock(text: string, nameStart: number, start: number): [from: nu
   while (to < text.length && to - from < LONGEST_BLOCK) {
     const end = text.indexOf('\n', to) < 0 ? text.length : text.indexOf('\n', to);
     const line = text.slice(to, end);
-    // Without a mark it may be a list or fields.
+    // Without a block indicator it may be a list or a mapping.
     if (
       line.search(/\S/) <= indentation ||
       (head.trim() === '' && /^\s*(?:- |["']?[\w.-]{1,80}["']?:(?:\s|$))/.test(line))

@@ -1,6 +1,6 @@
-/** Names of fields, variables and flags that hold secrets, in the languages in which people write configuration. */
+/** Names of fields, variables and flags that hold secrets, in several languages. */
 
-/** Anywhere in a name. NOPASSWD is a word of sudoers: without what follows it the line would break sudo. */
+/** Matched anywhere in a name. NOPASSWD is exempt: redacting what follows it would break a sudoers line. */
 const LONG_WORDS =
   'password|(?<!no)passwd|passphrase|passcode|secret|token|requirepass|api[-_]?key|access[-_]?key' +
   '|passwort|kennwort|geheimnis|mot[-_ ]?de[-_ ]?passe|contrase[ñn]a|senha|parola|wachtwoord|has[łl]o' +
@@ -12,8 +12,8 @@ const PUBLIC_ENDING =
   '(?:files?|path|dir|names?|id|ttl|type|polic(?:y|ies)|ref|method|accessor|hash|length|count|uses|period|auth|prompt|s)';
 
 /**
- * Part of a pattern that ignores case: the rest of a name from the word on. The token of an etcd cluster is public: it only tells
- * clusters apart.
+ * Case-insensitive pattern fragment: a name from its secret word to its end. An etcd cluster token is public, since it
+ * only identifies the cluster.
  */
 export const SECRET_WORD =
   `(?:(?<!initial[-_]cluster[-_])(?:${LONG_WORDS})|(?<![a-z0-9])(?:${SHORT_WORDS})(?![a-z0-9])|[-_]pwd(?![a-z0-9]))` +

@@ -1,4 +1,4 @@
-/** Passphrases for files that a thief can try to open at leisure. Existing files open with any. */
+/** Minimum strength of new passphrases for files that can be attacked offline. Existing files are not checked. */
 
 import { WizardError } from '../errors.ts';
 import { t } from '../language.ts';
@@ -6,7 +6,7 @@ import { t } from '../language.ts';
 const MIN_CHARACTERS = 8;
 const MIN_DIFFERENT = 4;
 
-/** @returns the passphrase @throws WizardError `bad-input` if it is guessed at once */
+/** @returns the passphrase @throws WizardError `bad-input` if it is trivial to guess */
 export function checkNewPassphrase(passphrase: string): string {
   const characters = [...passphrase.normalize('NFC').trim()];
   if (characters.length >= MIN_CHARACTERS && new Set(characters).size >= MIN_DIFFERENT) return passphrase;

@@ -4,7 +4,7 @@ import { findKeyMarks, hideKeys, isBodyLine, LONGEST_KEY, type Mark } from './ke
 export class KeyFilter {
   #held = '';
 
-  /** @returns what can be judged. Lines that may belong to an unfinished key are held back. */
+  /** @returns the text that is safe to release. Lines that may belong to an unfinished key are held back. */
   push(chunk: string): string {
     const text = this.#held + chunk;
     const marks = [...findKeyMarks(text)];
@@ -26,7 +26,7 @@ export class KeyFilter {
   }
 }
 
-/** A terminal cut the line that begins a key. */
+/** A BEGIN line that a terminal has wrapped. */
 const CUT_MARK = /-{5}\s{0,80}B[^-]{0,100}-{0,4}$/;
 
 /** The start of the last line, of base64 before it, or of a key whose end is not here yet. */
@@ -38,7 +38,7 @@ function findUnfinished(text: string, marks: readonly Mark[]): number {
   return Math.min(findEncoded(text, lastLine), text.lastIndexOf('\n', held) + 1);
 }
 
-/** The start of the lines of base64 that end there. A word on a line of its own is none. */
+/** The start of the base64 lines that end at `end`. A single word on a line does not count. */
 function findEncoded(text: string, end: number): number {
   let start = end;
   while (start > 0 && end - start < LONGEST_KEY) {

@@ -1,7 +1,7 @@
 /**
- * Checks an existing CA before anything is changed. Members trust exactly the CA that signs, and Go accepts it as an anchor whatever
- * is above it. So a fault of the signing CA stops the run, and a fault further up is a warning: only programs that trust the root
- * alone look that far. Pure.
+ * Checks an existing CA before anything is changed. Members trust exactly the signing CA, and Go accepts it as an
+ * anchor regardless of its issuers. So a fault in the signing CA stops the run, while a fault higher in the chain is a
+ * warning: it affects only programs that trust just the root. Pure.
  */
 
 import { cleanLine } from '../../base/clean.ts';
@@ -297,7 +297,7 @@ export function evaluateCa(input: RuleInput): PreflightFinding[] {
   return BASIC_RULES.map(apply).find((found) => found.length > 0) ?? RULES.flatMap(apply);
 }
 
-/** By leaf id: days that a certificate will be valid where the CA ends before it should. */
+/** By leaf id: the shortened validity in days, where the CA expires before the certificate would. */
 export function capDays(notAfter: number, due: readonly LeafSpec[], now: number): Record<string, number> {
   const left = Math.max(0, countDaysLeft(notAfter, now));
   return Object.fromEntries(due.filter(({ validityDays }) => validityDays > left).map(({ id }) => [id, left]));

@@ -27,7 +27,7 @@ export interface CaFile {
   path: string;
   /** The member that holds it; absent: this machine. */
   host?: string;
-  /** No profile names it yet: the user has typed it, or it lies beside what members use. */
+  /** Not in a profile yet: typed by the user, or found next to the members' files. */
   isUnsaved?: boolean;
 }
 
@@ -114,7 +114,7 @@ async function readLocalFile(file: CaFile, { environment }: ReadOptions): Promis
   }
 }
 
-/** The path arrives as a line of standard input; the exit status tells why the file cannot be read. */
+/** The path is read from standard input; the exit status says why the file cannot be read. */
 const READ_SCRIPT = fillScript(readTemplate, { MAX_BYTES });
 const BY_STATUS: Readonly<Record<number, keyof typeof FAILURES>> = {
   41: 'folder',
@@ -158,7 +158,7 @@ async function readRemoteFile(file: CaFile, host: string, { transports, signal }
   }
 }
 
-/** Turns an error about unusable content into a finding about its file; throws other errors on. */
+/** Turns an error about unusable content into a finding about its file; rethrows other errors. */
 export function toFileError(file: CaFile, thrown: unknown): CaFileError {
   if (thrown instanceof CaFileError) return thrown;
   if (!(thrown instanceof WizardError) || (thrown.code !== 'bad-input' && thrown.code !== 'pki')) throw thrown;

@@ -1,4 +1,4 @@
-/** Last check of an existing CA: signs throw-away certificates in memory and verifies them as etcd would. */
+/** Last check of an existing CA: signs throwaway certificates in memory and verifies them as etcd would. */
 import { t } from '../../base/language.ts';
 import { createIntermediate, openCa } from '../../pki/ca.ts';
 import { toCertificatePem } from '../../pki/certificate.ts';

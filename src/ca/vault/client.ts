@@ -21,7 +21,7 @@ import type { VaultResponse } from './response.ts';
 import { readTrustedCas } from './trusted-cas.ts';
 
 const MAX_REDIRECTS = 3;
-/** Waits before the first line about them. */
+/** Number of retries before a wait is reported. */
 const QUIET_WAITS = 3;
 const CONNECTIONS = 8;
 /** Milliseconds for revoking a token after the run. */
@@ -86,9 +86,9 @@ export class VaultClient {
   }
 
   /**
-   * Waits out what passes by itself, such as a rate limit; follows a redirect within the same origin.
-   * @throws VaultError for connection errors, and for statuses of 400 and above that are not accepted;
-   *   WizardError `interrupted`
+   * Retries transient failures such as a rate limit; follows redirects within the same origin.
+   * @throws VaultError for connection errors, and for statuses of 400 and above that are not accepted; WizardError
+   *   `interrupted`
    */
   async request(options: RequestOptions): Promise<VaultResponse> {
     let url = new URL(`${this.#base.pathname.replace(/\/+$/, '')}/v1/${options.path}`, this.#base);

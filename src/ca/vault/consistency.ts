@@ -1,6 +1,7 @@
 /**
- * What passes by itself: an overloaded server, and standbys that answer before they know of a change. HashiCorp's and OpenBao's
- * documents ("Eventual consistency", "Vault server temporarily overloaded") want such requests repeated, with growing pauses.
+ * Transient failures: an overloaded server, and standbys that have not yet replicated a change. HashiCorp's and
+ * OpenBao's documentation ("Eventual consistency", "Vault server temporarily overloaded") recommends retrying with
+ * backoff.
  */
 
 import { cleanLine } from '../../base/clean.ts';
@@ -15,7 +16,7 @@ interface Obstacle {
   pauses: readonly number[];
 }
 
-/** Half a minute in all. Some chance keeps many clients from coming back together. */
+/** Half a minute in total. Jitter keeps clients from retrying in step. */
 const GROWING = [250, 500, 1000, 2000, 4000, 8000, 16_000].map((ms) => Math.round(ms * (0.8 + Math.random() * 0.4)));
 /** Replication takes milliseconds; a missing object stays missing. */
 const SHORT = GROWING.slice(0, 5);
@@ -25,7 +26,7 @@ const STEADY = Array<number>(5).fill(1000);
 export function findTemporaryError({ status, errors }: ParsedResponse): Obstacle | undefined {
   if (status === 429) return { reason: t`limits requests`, pauses: STEADY };
   if (status === 412) return { reason: t`does not know the last change on all nodes yet`, pauses: GROWING };
-  // A sealed Vault waits for a person.
+  // A sealed Vault needs an operator, so retrying is useless.
   if (status === 503 && !/sealed/i.test(errors.join()))
     return { reason: t`is overloaded (${cleanLine(errors[0] ?? t`answer 503`)})`, pauses: GROWING };
   return undefined;
@@ -37,7 +38,7 @@ export const findNewCa = ({ errors }: ParsedResponse): Obstacle | undefined =>
     ? { reason: t`signs nothing yet, because its CA is new`, pauses: [...GROWING, 8000] }
     : undefined;
 
-/** Lets a client of a cluster read what it wrote, whichever node answers. */
+/** Read-after-write consistency across the nodes of a Vault cluster. */
 export class Consistency {
   /** Paths of mounts that this client made. */
   readonly #mounts: string[] = [];
@@ -55,7 +56,7 @@ export class Consistency {
     if (method === 'POST' && mount) this.#mounts.push(`${mount[1] ?? ''}${mount[2]}/`);
   }
 
-  /** Standbys of OpenBao 2.5 and 2.6 take a new mount for a missing one at first, and say so in one of two ways. */
+  /** Standbys of OpenBao 2.5 and 2.6 briefly report a new mount as missing, with one of two messages. */
   findLag(path: string, { status, errors }: ParsedResponse): Obstacle | undefined {
     const isMissing = status === 403 || (status === 404 && errors.some((text) => /no handler for route/i.test(text)));
     return isMissing && this.#mounts.some((mount) => path.startsWith(mount))

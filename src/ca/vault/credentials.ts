@@ -61,7 +61,7 @@ export async function promptCredential(
     identity.name === undefined
       ? t`${what} for Vault at ${origin}`
       : t`${what} of ${identity.name} for Vault at ${origin}`;
-  // An answer that is remembered goes to no other server.
+  // The origin is part of the id, so a remembered answer is never sent to another server.
   const id = `vault:${profile}:${origin}:${identity.key}`;
   const value = await interaction.secret({ id, kind, prompt, retry });
   if (value === undefined)

@@ -24,7 +24,7 @@ export interface Limits {
 
 type RoleReport = Pick<AuthorityFacts, 'checks' | 'findings' | 'keyAlgorithms' | 'cappedDays'>;
 
-/** Something that a role does and etcd cannot use. */
+/** A role setting that etcd cannot work with. */
 interface Mismatch {
   /** Of the finding, without `vault-role-`. */
   id: string;
@@ -32,7 +32,7 @@ interface Mismatch {
   what: string;
   /** Settings that change it. */
   settings: Record<string, string | boolean>;
-  /** Why that matters, where the settings alone do not tell. */
+  /** Why it matters, if that is not obvious from the settings. */
   reason?: string;
 }
 

@@ -3,7 +3,7 @@ import type { PreflightFinding } from '../../plan/finding.ts';
 import { stop } from '../../plan/finding.ts';
 import { VaultError } from './errors.ts';
 
-/** Throws other errors than those of Vault on. */
+/** Rethrows errors other than VaultError. */
 export function toFinding(error: unknown, hosts: readonly string[]): PreflightFinding {
   if (!(error instanceof VaultError)) throw error;
   const { kind, message, why = '', next } = error;

@@ -21,7 +21,7 @@ export async function readHealth(client: VaultClient): Promise<Health> {
     path: 'sys/health',
     isRootNamespace: true,
     // 429 standby, 472 disaster recovery replica, 473 performance standby, 474 standby without a connection to the active node,
-    // 501 not initialised, 503 sealed, 530 removed from its cluster.
+    // 501 not initialized, 503 sealed, 530 removed from its cluster.
     accept: [400, 403, 404, 429, 472, 473, 474, 501, 503, 530],
   });
   if (status === 501 || !getFlag(body, 'initialized', true)) throw createUninitialisedError(client.origin);

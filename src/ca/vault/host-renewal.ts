@@ -88,7 +88,7 @@ export function renderHostRenewal(input: HostRenewalInput): HostTimerFiles {
       capabilities: ['CAP_CHOWN', 'CAP_DAC_OVERRIDE', 'CAP_FOWNER'],
       more: [
         'RestrictNamespaces=yes',
-        // New keys lie there until they are verified: in memory, as /tmp may not be.
+        // New keys stay there until they are verified. Unlike /tmp, it is always in memory.
         `RuntimeDirectory=${RENEWAL.unit}`,
         'RuntimeDirectoryMode=0700',
         `Environment=WORK=/run/${RENEWAL.unit}/new`,

@@ -21,7 +21,7 @@ export interface ParsedResponse extends VaultResponse {
   location?: string;
   /** Milliseconds that Vault asks to wait. */
   retryMs?: number;
-  /** Of a cluster's storage after a change (X-Vault-Index); opaque. */
+  /** The cluster's storage state after a change (X-Vault-Index); opaque. */
   index?: string;
 }
 

@@ -1,4 +1,7 @@
-/** Logins in Vault that a cluster no longer needs. Those that `vault prepare` makes may only sign, so an administrator removes them. Pure. */
+/**
+ * Vault logins that a cluster no longer needs. Logins created by `vault prepare` may only sign, so an administrator has
+ * to remove them. Pure.
+ */
 
 import { quote } from '../../base/quote.ts';
 import { unique } from '../../base/unique.ts';
@@ -8,7 +11,7 @@ import { formatNamespaceFlag } from './errors.ts';
 import { type Identity, listIdentities } from './identity.ts';
 import { buildPath, getSubject } from './path.ts';
 
-/** The commands that remove them. @param left the host that is no member any more; absent: the whole cluster has ended */
+/** The commands that remove them. @param left the removed host; absent if the whole cluster was uninstalled */
 export function listLoginRemovals(profile: Profile, left?: string): string[] {
   const { vault } = profile.ca;
   if (profile.ca.source !== 'vault' || vault === undefined || vault.auth === 'token') return [];

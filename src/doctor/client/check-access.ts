@@ -1,4 +1,4 @@
-/** The checks of what etcd makes of the client: its certificate, one real request, and the limits of its program. */
+/** Checks how etcd treats the client: its certificate, one real request, and the limits of its program. */
 import { isIP } from 'node:net';
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -17,7 +17,7 @@ import {
 } from './failure.ts';
 import { getServerIssuer, isAcceptable, isOfNamesake, listCaFiles, provideCertificate } from './right-files.ts';
 
-/** False once etcd has answered. Without a request the certificate itself has to tell. */
+/** False once etcd has answered. Without a request, only the certificate can be checked. */
 const mayBeRefused = ({ port, answer }: Probe): boolean =>
   port.asksCertificate !== false && port.plain === 'tls' && (answer === undefined || answer.kind === 'closed');
 
@@ -60,7 +60,7 @@ export const checkAccepted: Check = (test, probe) => {
 /** TLS alert "certificate expired" (RFC 8446, 6.2). */
 const EXPIRED = 45;
 
-/** etcd 3.4 sends the same alert for every reason, so the certificate decides first. */
+/** etcd 3.4 sends the same alert forevery reason, so the certificate decides first. */
 function explainRefusal(
   test: ClientTest,
   probe: Probe,
@@ -123,7 +123,7 @@ function explainRefusal(
 }
 
 const REFUSES_COMMON_NAME = /CommonName of client/;
-/** etcd got the request and asks who sends it. Which keys a user may read is not part of this check. */
+/** etcd received the request and requires a login. Key permissions are not part of this check. */
 const WANTS_LOGIN = /user name is empty/;
 const IS_DENIED = /permission denied|invalid auth token|authentication/;
 

@@ -1,4 +1,4 @@
-/** The checks of the way to etcd: TCP, TLS or plain HTTP, client or peer port. */
+/** Checks the connection to etcd: TCP, TLS or plain HTTP, client or peer port. */
 import { capitalize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { ClientTest, Probe } from './evidence.ts';
@@ -32,7 +32,7 @@ function turnOnTls(test: ClientTest, probe: Probe): Remedy {
     ...(isBare && verifies ? [provideCa(test, probe)] : []),
     ...(isBare && probe.port.asksCertificate ? [provideCertificate(test, probe)] : []),
   ];
-  // Files that are already there need no words of their own.
+  // Files that already exist need no instructions.
   const words = parts.flatMap((part) => (part.needsFiles ? part.words : []));
   return {
     words: [t`Switch to HTTPS.`, ...words].join(' '),
@@ -94,7 +94,7 @@ export const checkClientPort: Check = (test, probe): Failure | undefined => {
   const isProxy = test.config.api === 'http' && test.config.program.reload !== 'rerun';
   if (answer?.kind === 'ok' && !(isProxy && peers)) return undefined;
   const known = findClientPort(test, probe);
-  // A peer port with a CA of its own refuses clients, and so shows nothing but its number.
+  // A peer port with its own CA rejects clients, so only the port number identifies it.
   const isByNumber = answer?.kind !== 'error' && (known !== undefined || parsePort(endpoint.url) === 2380);
   if (peers === undefined && !isByNumber) return undefined;
   const address = formatAddress(probe);

@@ -118,7 +118,9 @@ function describeWrongCa(test: ClientTest, probe: Probe): Omit<Failure, 'fix'> {
   };
 }
 
-/** A missing intermediate and a wrong CA look the same in the handshake. The issuer's own certificate tells them apart. */
+/**
+ * A missing intermediate and a wrong CA look the same in the handshake. The issuer's certificate distinguishes them.
+ */
 function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | undefined {
   const { ca, certificate } = test.files;
   const issuer = getServerIssuer(probe);
@@ -142,7 +144,7 @@ function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | unde
   return { ...failure, certainty: isProved ? 'proved' : 'likely', isOnServer: true, fix };
 }
 
-/** Without the issuer's certificate, the CAs that the port accepts from clients show whose root the client has. */
+/** Without the issuer's certificate, the CAs that the port accepts from clients show which root the client has. */
 function suggestsIntermediate(trusted: readonly CertificateInfo[], { port }: Probe): boolean {
   const { acceptableCas = [], chain } = port;
   const [leaf] = chain;
@@ -213,7 +215,7 @@ export function findServerDateFault(test: ClientTest, probe: Probe): Failure | u
 /** A name of the certificate that the client can use in place of its own. */
 export function provideName(test: ClientTest, { endpoint, alias, port, advertised }: Probe): Remedy | undefined {
   const { config } = test;
-  // The client would come back to this name by itself.
+  // The client would switch back to this advertised name.
   if (advertised?.includes(endpoint.url)) return undefined;
   const [dnsName] = port.chain[0]?.dnsNames.filter((name) => !name.includes('*')) ?? [];
   const words = t`Use a name that the certificate has.`;
@@ -241,7 +243,7 @@ export const checkName: Check = (test, probe) => {
   const isCommonName = leaf.dnsNames.length === 0 && isCommonNameMatch(leaf.commonName ?? '', name);
   if (acceptsCommonName(test, leaf, name)) return undefined;
   const names = [...leaf.dnsNames, ...leaf.ipAddresses];
-  // OpenSSL's host check compares text, so an address can stand in a DNS name.
+  // OpenSSL's host check compares text, so an IP address can match a DNS SAN.
   if (program.limits.ignoresIpSans && names.includes(name)) return undefined;
   const remedy = provideName(test, probe);
   const failure = {

@@ -42,7 +42,7 @@ function runChecks(test: ClientTest, probe: Probe): Outcome {
   const passed: string[] = [];
   const irrelevant: string[] = [];
   const { config } = test;
-  // The name of an unknown program also stands in the middle of sentences.
+  // The name of an unknown program also appears mid-sentence.
   const program = config.program.id === 'other' ? { ...config.program, name: t`the client` } : config.program;
   const named = { ...test, config: { ...config, program } };
   for (const { id, run } of CHECKS) {
@@ -77,7 +77,7 @@ export function diagnoseClient(tests: readonly [ClientTest, ...ClientTest[]], ca
   const outcomes = tests.flatMap((test) => test.probes.map((probe) => runChecks(test, probe)));
   const failed = outcomes
     .flatMap(({ failure, ...rest }) => (failure ? [{ ...rest, failure }] : []))
-    // A client gets by without a member that is down, but not with a fault on the others.
+    // A client tolerates a member that is down, but not a fault on the other members.
     .toSorted((a, b) => Number(a.failure.check === 'tcp') - Number(b.failure.check === 'tcp'));
   const groups = groupBy(failed, ({ failure }) => `${failure.check} ${failure.id}`);
   const isUntested = outcomes.some(({ failure, passed }) => !failure && !passed.includes('request'));

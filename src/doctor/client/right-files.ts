@@ -59,7 +59,7 @@ export function findKeyFile(test: ClientTest, { certificates }: ClientFileEviden
 export const isAcceptable = ({ certificates }: ClientFileEvidence, { port: { acceptableCas = [] } }: Probe): boolean =>
   acceptableCas.length === 0 || certificates.some(({ issuer }) => acceptableCas.includes(issuer));
 
-/** The name of its issuer is in the client's CA file, but with another key. */
+/** The client's CA file has a CA with the issuer's name but a different key. */
 export function isOfNamesake({ files, now }: ClientTest, { text: leaf }: ClientFileEvidence): boolean {
   const roots = files.ca?.certificates.length ? files.ca.text : undefined;
   const result = leaf && roots ? verifyLikeGo({ leaf, roots, purpose: 'client', now }) : undefined;

@@ -42,8 +42,8 @@ interface Job {
 
 /**
  * From this computer: as far as each port allows. From hosts: client ports with the client certificate, peer ports only
- * up to the ServerHello, since peer keys never leave their host. Without a direct route to a host, its ports are dialled
- * through its own SSH connection instead, as health does: a firewall before this computer is no fault of the cluster.
+ * up to the ServerHello, since peer keys never leave their host. A host without a direct route is dialed through its
+ * own SSH connection, as in health checks: a firewall in front of this computer is not a cluster fault.
  * @returns results in order of from, to, port; connection errors are results
  * @throws the signal's reason when aborted
  */

@@ -77,9 +77,9 @@ export async function requestOnce(socket: Duplex, target: RequestOptions, timeou
   }
 }
 
-/** Uses the open connection for every request; does not reconnect after the server closes. */
+/** Uses the open connection forevery request; does not reconnect after the server closes. */
 function createAgent(socket: Duplex): Agent {
-  // Node wants a socket's methods; a channel of an SSH connection is a plain stream without them.
+  // Node expects socket methods, which an SSH channel lacks.
   const nothing = () => socket;
   if (!('setKeepAlive' in socket))
     Object.assign(socket, { setKeepAlive: nothing, setTimeout: nothing, ref: nothing, unref: nothing });

@@ -21,7 +21,7 @@ export interface FollowRequest {
   onLine(line: LogLine): void;
 }
 
-/** The script has a few lines' worth of output per read; anything longer without a line break is not from it. */
+/** Limit for one line; the script never prints a longer one. */
 const MAX_ROW = 65_536;
 
 /** Reports rejected connections until the signal aborts. @throws WizardError `interrupted` then, and errors of `exec` */

@@ -33,7 +33,7 @@ const RECORD = { alert: 21, handshake: 22 } as const;
 const MESSAGE = { serverHello: 2, certificate: 11, certificateRequest: 13, serverHelloDone: 14 } as const;
 const PROTOCOLS: Readonly<Record<number, string>> = { 768: 'SSLv3', 769: 'TLSv1', 770: 'TLSv1.1', 771: 'TLSv1.2' };
 
-/** Offers all that a server may speak: the real handshake decides whether it is good enough. */
+/** Offers every version and cipher; the real handshake decides whether the server's choice is acceptable. */
 const OFFER: SecureContextOptions = { ca: [], minVersion: 'TLSv1', maxVersion: 'TLSv1.2', ciphers: 'ALL:@SECLEVEL=0' };
 let offer: SecureContext | undefined;
 
@@ -105,7 +105,7 @@ function readMessages(handshake: Buffer, { chain, settings }: HelloContent): boo
     const [kind, begin] = [handshake[at], at + 4];
     at = begin + handshake.readUIntBE(at + 1, 3);
     const message = handshake.subarray(begin, at);
-    // Of an incomplete chain the leaf comes first.
+    // The leaf comes first, so even an incomplete chain has it.
     if (kind === MESSAGE.certificate)
       chain.splice(0, Infinity, ...readVectors(message.subarray(3), 3, MAX_CERTIFICATES));
     if (at > handshake.length) return false;

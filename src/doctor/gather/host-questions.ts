@@ -98,7 +98,7 @@ export const listFiles = (etcd: EtcdInstance) =>
     return place === undefined ? [] : [{ role, place, secret: secret === true }];
   });
 
-/** Where a file or folder is that a setting names; undefined if unknown. */
+/** Locates the file or folder that a setting names; undefined if unknown. */
 export function locateSetting(etcd: EtcdInstance, flag: string): FileLocation | undefined {
   const value = getSetting(etcd, flag);
   const place = value === '' ? undefined : etcd.locate(value);

@@ -108,7 +108,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   });
 }
 
-/** Members whose settings have another peer URL than the cluster's own list, by which the others dial them. */
+/** Members whose configured peer URL differs from the one in the member list, which the others dial. */
 export function listMovedPeers(members: readonly MemberEvidence[]): { name: string; peerUrl: string }[] {
   const list = getMemberList({ members });
   return members.flatMap((member) => {

@@ -18,7 +18,7 @@ interface MemberUrls {
   peerUrl?: string | undefined;
 }
 
-/** Selects the names and addresses to look up: dialled URLs, and names that verify peer certificates. */
+/** Selects the names and addresses to look up: dialed URLs, and names that verify peer certificates. */
 export function listHosts(members: readonly MemberUrls[]): { names: string[]; addresses: string[] } {
   const hosts = members
     .flatMap(({ clientUrl, peerUrl }) => [clientUrl, peerUrl])
@@ -67,8 +67,9 @@ export function buildFollowUpQuestions(
 }
 
 /**
- * A host dials names through its own resolver. Without an answer from the name server the connection only times out, as behind a firewall:
- * the host's own look-up tells the two apart. sshd looks names up one by one, so its other connections are late, too, and say nothing.
+ * A host dials names through its own resolver. If the name server does not answer, the connection times out as if
+ * behind a firewall; the host's own lookup distinguishes the two. sshd resolves names serially, so its other
+ * connections are delayed too and prove nothing.
  */
 export function markFailedNames(dials: readonly DialEvidence[], members: readonly MemberEvidence[]): DialEvidence[] {
   const isLate = ({ stage, code = '' }: DialEvidence): boolean => stage === 'tcp' && NO_ANSWER_CODE.test(code);

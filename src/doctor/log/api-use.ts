@@ -48,7 +48,7 @@ const getGivenVersion = (raw: string): ApiVersion | undefined => {
   return given === undefined ? undefined : given === '3' ? 3 : 2;
 };
 
-/** By its commands: a shell has one etcdctl, which speaks one API unless it is told otherwise. */
+/** From the commands: a shell has one etcdctl, which uses one API version unless overridden. */
 const getUsualVersion = judgeOnce((lines): ApiVersion | undefined => {
   for (const { raw } of lines) {
     const { command = '' } = ETCDCTL.exec(raw)?.groups ?? {};
@@ -69,7 +69,7 @@ function readCommand(line: LogLine, lines: readonly LogLine[]): ApiUse | undefin
   return version === undefined ? undefined : { version, writes: WRITES.test(command), key, line };
 }
 
-/** Each use is compared with all others. More come from a script, not from a question. */
+/** Each use is compared with all others. Only script output has more. */
 const MAX_USES = 200;
 
 /** In the order of the text. */
@@ -77,7 +77,7 @@ export const listApiUses = judgeOnce((lines) =>
   lines.flatMap((line) => readRequest(line) ?? readCommand(line, lines) ?? []).slice(0, MAX_USES),
 );
 
-/** Programs and libraries that speak one API alone and do not name it in their errors. */
+/** Programs and libraries that use only one API version and do not name it in their errors. */
 const SPEAKS_V3 = /\bcoredns\b|\bCorefile\b|\bapisix\b|\betcdv3\b|\bclientv3\b|\bjetcd\b|\betcd3\b/i;
 const SPEAKS_V2 = /\btraefik\W{1,3}v?1\.|\bskydns\b(?!\/)|\bregistrator\b|\bvulcand\b|\bpython-etcd\b(?!3)/i;
 const OF_KUBERNETES = /\b(?:kubernetes|kubectl|kubeadm)\b/i;
@@ -89,7 +89,7 @@ interface Miss {
   version: ApiVersion;
   key: string;
   line: LogLine;
-  /** Typed by a user, not asked by a program. */
+  /** From a typed command, not from a program. */
   isTyped: boolean;
 }
 
@@ -125,7 +125,7 @@ export interface SeparateStores {
   written: ApiVersion;
   key: string;
   isTyped: boolean;
-  /** Those that show it. */
+  /** The evidence. */
   lines: LogLine[];
 }
 
@@ -133,7 +133,7 @@ export interface SeparateStores {
 export const findSeparateStores = judgeOnce((lines): SeparateStores | undefined => {
   const uses = listApiUses(lines);
   const missed = lines.flatMap((line) => readMiss(line, lines) ?? []).slice(0, MAX_USES);
-  // Without an error: the text says in words that something is missing.
+  // Without an error, the user's own words may say that something is missing.
   const isSaid = lines.some(({ raw }) => SAYS_MISSING.test(raw));
   const reads = uses.filter(({ writes }) => !writes).map((each) => ({ ...each, isTyped: true }));
   for (const read of [...missed, ...(isSaid ? reads : [])]) {
@@ -148,7 +148,7 @@ export const findSeparateStores = judgeOnce((lines): SeparateStores | undefined 
         isTyped: read.isTyped,
         lines: [write.line, read.line],
       };
-    // Whatever Kubernetes keeps is there since its release 1.6.
+    // Kubernetes has stored everything through v3 since release 1.6.
     const isEmpty = read.key === '/' && !lines.some(({ raw }) => /^\/\w/.test(raw));
     if (read.version === 2 && read.isTyped && isEmpty && speaks(lines, OF_KUBERNETES))
       return { written: 3, key: '/registry', isTyped: true, lines: [read.line] };

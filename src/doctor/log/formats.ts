@@ -116,7 +116,7 @@ function parseCapnslog(text: string): ParsedFormat | undefined {
   const match = /^(?:(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d+)?) )?(?:([DINWEC]) \| )?([\w./-]{2,40}): (.+)$/.exec(text);
   if (match === null) return undefined;
   const [, time, letter, pkg = '', words = ''] = match;
-  // Without a level it may be an error of that package, which begins with its name wherever it is printed.
+  // Without a level, the package name may be part of the error, as in "x509: …".
   const message = letter === undefined && ERROR_PACKAGES.test(pkg) ? text : words;
   if (letter === undefined && !CAPNSLOG_PACKAGES.test(pkg) && !words.startsWith('rejected connection'))
     return undefined;

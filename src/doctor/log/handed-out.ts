@@ -1,4 +1,7 @@
-/** Follows one client through a text: the address that it was given, the list that etcd answered with, and what fails then. */
+/**
+ * Traces a client through a text: its configured address, the client URLs that etcd advertised to it, and the failure
+ * that follows.
+ */
 import type { LogLine } from '../evidence.ts';
 import { isLoopback, isWildcardAddress, parseUrl, type UrlParts } from '../queries.ts';
 import { judgeOnce } from './whole-text.ts';
@@ -22,7 +25,7 @@ const listServing = judgeOnce((lines) =>
 const LISTS =
   /(?:Retrieved list of machines|Machines cache initialised to|got endpoints|"clientURLs" ?|\bclientURLs=)[:= ]*[[(]?(?<urls>[^\])]{0,2000})/;
 const URL = /https?:\/\/(?:\[[\da-f:]+\]|[\w.-]+)(?::\d{1,5})?/gi;
-/** The text around each is searched, and a client gets the same list again and again. */
+/** Limits the work: the text around each list is searched, and a client logs the same list repeatedly. */
 const MAX_LISTS = 20;
 /** Addresses of docker’s own networks. */
 const IN_CONTAINER = /^172\.(?:1[7-9]|2\d|3[01])\.0\.\d{1,3}$/;
@@ -34,20 +37,20 @@ const listUrls = (text: string): UrlParts[] => (text.match(URL) ?? []).flatMap((
 const isOnlyLocal = ({ host }: UrlParts): boolean =>
   isLoopback(host) || isWildcardAddress(host) || IN_CONTAINER.test(host);
 
-/** localhost is dialled as 127.0.0.1. */
+/** localhost is dialed as 127.0.0.1. */
 const names = (text: string, { host }: UrlParts): boolean =>
   text.includes(host) || (isLoopback(host) && /\b127\.0\.0\.1\b|\blocalhost\b|\[::1\]/.test(text));
 
 export interface HandedOut {
-  /** Address that the client was given, and that answered. */
+  /** The client's configured address, which answered. */
   given: UrlParts;
-  /** What etcd told it to dial. */
+  /** The address that etcd advertised. */
   listed: UrlParts;
   hasFailed: boolean;
   lines: LogLine[];
 }
 
-/** An address in etcd's own list that only etcd's host can use, or a name that the client cannot resolve. */
+/** An advertised address that only etcd's host can use, or a name that the client cannot resolve. */
 export const findHandedOut = judgeOnce((lines): HandedOut | undefined => {
   const lists = lines.filter(({ raw }) => LISTS.test(raw)).slice(0, MAX_LISTS);
   for (const line of lists) {

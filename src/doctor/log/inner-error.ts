@@ -50,5 +50,8 @@ export function findError(text: string): string {
   return at === undefined ? '' : unwrapError(text.slice(at).replace(TRAILING_CONTEXT, ''));
 }
 
-/** etcd up to 3.4 appends the prober's name and a closing bracket to the error. Behind others a table or JSON ends. */
+/**
+ * etcd up to 3.4 appends the prober's name and a closing bracket to the error. Other errors are followed by the end of
+ * a table or of JSON.
+ */
 const TRAILING_CONTEXT = /(?: \(prober "\w{1,40}"\)|(?<=^[^()]{0,400})\)| *\||"\}+)$/;

@@ -27,7 +27,7 @@ export interface LogOrigin {
   tracksLast?: boolean;
 }
 
-/** Secrets of the log stay out of all that is made of it. */
+/** Redacts secrets before anything is derived from the log. */
 export class LogCollector {
   readonly #filter = new KeyFilter();
   #continuesSecret = false;
@@ -94,7 +94,7 @@ export class LogCollector {
     this.#lines.set(shape, line);
   }
 
-  /** A terminal may have cut a line within a password, whose rest begins the next one. */
+  /** A terminal may have wrapped a line within a password, so that its rest starts the next line. */
   #hideInPaste(row: string): string {
     const hidden = hideSecrets(row);
     const text = this.#continuesSecret && !isStart(row) ? hidden.replace(/^(?!\[left out)\S+/, HIDDEN) : hidden;

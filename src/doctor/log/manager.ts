@@ -41,7 +41,7 @@ const SIGNS: readonly (readonly [Manager['kind'], RegExp])[] = [
   ['command', /^(?:\S+@\S+?[^$#]{0,80}[$#]|[$#]) (?:sudo )?(?:[\w./~-]*\/)?etcd(?: --?[a-z]|$)/],
 ];
 
-/** Where nothing else is named. */
+/** Default names. */
 const NAMES: Partial<Record<Manager['kind'], string>> = { k3s: 'k3s', systemd: 'etcd', openrc: 'etcd' };
 
 export function detectManager(lines: readonly LogLine[]): Manager | undefined {
@@ -58,7 +58,7 @@ export function detectManager(lines: readonly LogLine[]): Manager | undefined {
 export const ORDERLY_END =
   /closed etcd server|skipped leadership transfer|stopped (?:remote )?peer\b|Deactivated successfully|^Stopped /;
 
-/** It was asked to stop and did so in order. The kubelet stops etcd's pod only if something is wrong. */
+/** Whether etcd shut down cleanly on request. The kubelet stops etcd's pod only if something is wrong. */
 export const isOrderlyStop = (lines: readonly LogLine[]): boolean =>
   lines.some(({ message }) => ORDERLY_END.test(message)) && detectManager(lines)?.kind !== 'static-pod';
 

@@ -14,7 +14,7 @@ export const readInitialCluster = ({ raw }: Pick<LogLine, 'raw'>): string[] =>
   INITIAL_CLUSTER.exec(raw)?.[1]?.split(',') ?? [];
 
 const KEY = /^([a-z][\w-]*):(?:\s|$)/i;
-/** Files of K3s and others also have a name, a folder for data and a log level. */
+/** Excludes keys that K3s and others also have: name, data directory and log level. */
 const OWN_KEY =
   /^(?:(?:listen|(?:initial-)?advertise)-[a-z]+-urls|initial-cluster|(?:client|peer)-transport-security)$/;
 
@@ -55,19 +55,22 @@ function listConfigFiles(rows: readonly string[]): string[] {
   return found;
 }
 
-/** What is before a command or a variable: marks of lists, quotes and prompts, or the key of a unit. */
+/** Prefixes of a command or variable: list markers, quotes, prompts, or the key of a unit. */
 const MARKS =
   /^(?:\s|[>*`]|-\s|[$#]\s|(?:\S{0,80}[@:]\S{0,80})[$#]\s|Exec(?:Start|StartPre)=[@:+!|-]*|Environment=|export\s)*/;
 const VARIABLE = /^["']?(?<name>ETCD_[A-Z0-9_]{2,80})\s*(?:=|: )\s*(?<value>"[^"]*"|'[^']*'|[^\s"']*)/;
 /** systemctl status and ps show a process without its environment, which may have any setting. */
 const PROCESS = /^(?:[└├]─|\S+ +)\d+ /;
-/** A command that only mentions etcd has none of these. */
+/** Flags that configure a member; a command that only mentions etcd has none of them. */
 const TELLING = /^--?(?:name|data-dir|(?:initial|listen|advertise)-[a-z-]+|[a-z-]*(?:cert|key|ca)-file)\b/;
 
-/** A shell that writes a unit takes one of two backslashes away. */
+/** Any number of backslashes: a script that writes a unit doubles them. */
 const GOES_ON = /\\+\s*$/;
 
-/** A command goes on after a backslash, and with each further flag, whatever an editor or a web page made of the backslash. */
+/**
+ * A command continues after a backslash, and on each line that starts with a flag, since editors and web pages mangle
+ * backslashes.
+ */
 function joinRows(rows: readonly string[]): string[] {
   const whole: string[] = [];
   let isOpen = false;
@@ -84,18 +87,18 @@ function joinRows(rows: readonly string[]): string[] {
   return whole;
 }
 
-/** What is behind the cut may have any setting. */
+/** The truncated part may contain any setting. */
 const isCut = (row: string): boolean =>
   /(?:…|\.{3}|»)["'`\s]*$/.test(row) || isFlagStart(/\s--([a-z-]+)\s*$/.exec(row)?.[1] ?? '-');
 
-/** What a command prints, and expressions of templates, have blanks. */
+/** Command substitutions and template expressions contain spaces. */
 const hideOutputs = (row: string): string => row.replace(/\$\([^()]*\)|`[^`]*`|\{\{.*?\}\}/g, '$OUTPUT');
 
 const takesValue = (word = ''): boolean => /^--?[a-z][a-z0-9-]*$/.test(word) && !isBooleanFlag(word.replace(/^-+/, ''));
 
 type Launch = Pick<LaunchInput, 'args' | 'environment'>;
 
-/** One for each command, or for each set of variables: a name that comes again belongs to the next member. */
+/** One for each command or set of variables; a repeated name starts the next member. */
 function listLaunches(rows: readonly string[]): Launch[] {
   const found: { args: Launch['args'][number][]; environment: Launch['environment'][number][] }[] = [];
   const open = (isTaken: (last: (typeof found)[number]) => boolean) => {
@@ -123,7 +126,7 @@ function listLaunches(rows: readonly string[]): Launch[] {
   return found;
 }
 
-/** Stands for the file's name, which the text does not have. */
+/** Placeholder for the file name, which the text does not show. */
 const CONFIG_FILE = 'etcd.yaml';
 const NAMED_FILE = { args: [{ value: `--config-file=${CONFIG_FILE}`, from: 'pasted' }], environment: [] };
 
@@ -163,7 +166,7 @@ export function readPastedMembers(rows: readonly string[], manager: Manager | un
         unknownSettings: unknown,
         files: {},
         addresses: [],
-        // Whether there is data is not known. A member that joins would then seem to have no cluster.
+        // Whether there is data is unknown, so a joining member would seem to have no cluster.
         ...(get('initial-cluster-state') !== 'existing' && {
           dataDir: { path: get('data-dir') ?? '/var/lib/etcd', exists: false, hasWal: false },
         }),

@@ -37,7 +37,7 @@ export function parseLine(
   if (raw === '') return undefined;
   const prefix = unwrapJson(stripPrefixes(raw));
   const exact = parseFormat(prefix.rest);
-  // etcd makes no slips and speaks English: only a text without a level may be typed, or another program's.
+  // etcd's own lines have a level, are English and have no typos. Only other lines may be retyped or localized.
   const english = exact.level === undefined ? translateSystemErrors(exact.message) : exact.message;
   const message = exact.level === undefined ? correctSlips(english) : english;
   const parsed = { ...exact, message };
@@ -109,8 +109,8 @@ function guessProgram(message: string, fields: Record<string, string>): Program 
 }
 
 /**
- * What was dialled: after the words that Go and etcd use for it, or with a port. A link to documentation, a forum or a package has
- * none.
+ * The dialed address: it follows the phrases of Go and etcd, or has a port. Links to documentation, forums or packages
+ * do not.
  */
 const DIALLED = anyOf([
   /\b(?:dial tcp (?:[\d.[\]:a-f]+->)?|lookup |cannot validate certificate for )([\w.[\]:-]+)/,

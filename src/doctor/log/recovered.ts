@@ -1,6 +1,7 @@
 /**
- * Drops what a log itself shows to be over: members that did not answer while they were starting or stopping, elections, and
- * failed starts before one that succeeded. A refused certificate is never over: one direction may work without it.
+ * Drops errors that the log shows to be resolved: members that did not answer while starting or stopping, elections,
+ * and failed starts before a successful one. A rejected certificate is always kept, since the other direction may still
+ * work.
  */
 
 import { groupBy } from '../../base/group.ts';
@@ -9,7 +10,7 @@ import type { LogLine } from '../evidence.ts';
 import { ORDERLY_END } from './manager.ts';
 import { judgeOnce } from './whole-text.ts';
 
-/** Errors that end by themselves. */
+/** Transient errors. */
 const PASSING = anyOf([
   /Failed to test (?:data store|etcd) connection/,
   'connection refused',
@@ -46,10 +47,10 @@ const PEER = /\b(?:peer|member|read|dial) ([0-9a-f]{8,16})\b/;
 /** Ends with an election, as after a restart of each member. */
 const LEADERLESS = /lost leader|no leader|leader changed/;
 const ELECTED = /elected leader|changed leader from|became leader at/;
-/** Whatever is lost and back more often in one text is unstable, not restarted. */
+/** More lost connections than this indicate instability, not restarts. */
 const MAX_LOSSES = 6;
 
-/** A journal of a few requests above 100 ms or late heartbeats is an ordinary one. */
+/** A few requests above 100 ms or late heartbeats are normal. */
 const MAX_SLOW = 5;
 const countSlow = judgeOnce((lines) =>
   lines.filter(({ raw }) => SLOW.test(raw)).reduce((sum, { count }) => sum + count, 0),
@@ -59,7 +60,7 @@ export const isBriefDelay = ({ fields, message }: LogLine, lines: readonly LogLi
   /\dms$|took too long [([][\d.]+ms/.test(fields.took ?? message) && countSlow(lines) <= MAX_SLOW;
 /** Members are often stopped together: the others are lost a moment before. */
 const ROWS_BEFORE_STOP = 20;
-/** A prober still reports its last failure once a connection is there, for both of its round trips, unless it is lost again. */
+/** A prober reports its last failure for both of its round trips even after it has reconnected. */
 const MAX_LATE_PROBES = 4;
 
 /** @param rowsOf in which rows of the text a line occurs, in order */
@@ -73,8 +74,8 @@ export function dropRecovered(
 }
 
 /**
- * Below is not later in an export with the newest line first, nor where the logs of several members follow each other. systemd's
- * times have another zone than etcd's.
+ * Row order is not time order in a newest-first export, or where the logs of several members are concatenated.
+ * systemd's times use another zone than etcd's.
  */
 function runsBackwards(lines: readonly LogLine[]): boolean {
   const times = lines.flatMap(({ message, level, program, at }) =>

@@ -7,7 +7,7 @@ import { isKnownWord } from './slips.ts';
 export interface Row {
   /** Without secrets. */
   text: string;
-  /** Characters with them. */
+  /** Length before redaction. */
   width: number;
 }
 
@@ -15,7 +15,7 @@ export interface Row {
 const LINE_START =
   /^\s*(?:[>|]\s*)?(?:\{"|(?:DEBU|INFO|WARN|ERRO|FATA)\[\d|[$#] (?=[a-z])|\[?[\w.+-]{1,32}@[\w.-]{1,253}[: ][^#$%>]{0,200}[#$%>] |\d{4}[-/]\d\d(?!-\d\dT[\d:.]+Z(?: is (?:before|after)\b|\W*$))|[A-Z][a-z]{2} +\d{1,2} \d\d:|[IWEFD]\d{4} \d\d:|[DINWEC] \| |raft\d{4}\/|\[?\d\d:\d\d:|(?:time|ts|level)=|[0-9a-f]{8,16}, (?:un)?started, |at \S{1,300}\(|File "|Caused by: |\.\.\. \d+ more|panic: |fatal error: |goroutine \d+ \[|\[signal |(?:[A-Z][\w-]*)?\(stdin\)= |[\da-f]{32,64} {2}-$)/;
 
-/** What commands print begins below them, however long they are: ls, ss, netstat, ip, openssl. */
+/** Output of ls, ss, netstat, ip and openssl, which starts a new line even after a long command. */
 const OUTPUT_START =
   /^\s*(?:[-dlbcps][rwxsStT-]{9}[.+@]? +\S|total \d+$|(?:Access|Modify|Change|Birth): |LISTEN +\d|tcp6? +\d|inet6? |(?:subject|issuer|notBefore|notAfter) ?=)/;
 /** "host:~ user$" and "host:/etc# " */
@@ -48,13 +48,13 @@ const endsInBlank = (row: Row | undefined): boolean => /\S {1,2}$/.test(row?.tex
 const isPrefixAlone = (text: string): boolean =>
   /\w/.test(text) && stripPrefixes(`${text.trimEnd()} `).rest.trim() === '';
 
-/** zap's lines for people have the fields as JSON at their end. */
+/** zap's console lines end with their fields as JSON. */
 const lacksFields = (text: string): boolean => isPrefixAlone(text) || /\b[\w/-]+\.go:\d+\s+[^{]{1,80}$/.test(text);
 
 const isRest = (before: string, text: string): boolean =>
   text.trim() !== '' && (!isStart(text) || (/^\s?\{"/.test(text) && lacksFields(before)));
 
-/** `fold -s` and mails with format=flowed leave the blank at the end of a line, and cut only what is longer than a line. */
+/** `fold -s` and format=flowed mails keep the trailing space, and split only words longer than a line. */
 function joinFlowed(given: readonly Row[]): string[] | undefined {
   const rows = given.map(stripQuoteMarks);
   const longest = Math.max(0, ...rows.map(({ width }) => width));
@@ -82,9 +82,9 @@ const isTableRow = (row: string): boolean => row.split(/(?<=\S) {2,}(?=\S)/, 4).
 /** Joins lines that a terminal cut at its width. Undefined if there are none: then no two different rows are both the longest. */
 function unfold(rows: readonly Row[]): string[] | undefined {
   const width = Math.max(0, ...rows.map((row) => row.width));
-  // Whoever copies a line may lose the blank at its end.
+  // Copying may drop a trailing space.
   const isFull = (row: Row | undefined): boolean => row !== undefined && row.width >= width - 1;
-  // Forms indent what goes on.
+  // Forms indent continuation lines.
   const goesOn = ({ text }: Row, index: number) =>
     index > 0 &&
     isFull(rows[index - 1]) &&
@@ -94,20 +94,20 @@ function unfold(rows: readonly Row[]): string[] | undefined {
     // Two lines may have the same length by chance.
     !(PROGRAM.test(text) && /[\w.)]$/.test(rows[index - 1]?.text ?? ''));
   const longest = new Set(rows.filter(isFull).map(({ text }) => text.replace(/\d/g, '')));
-  // Commands that were typed again with another name have the same length, and only the last one has its output below.
+  // Commands repeated with another name have the same length, and only the last one is followed by output.
   const endHere = rows.filter((row, index) => index > 0 && isFull(rows[index - 1]) && !goesOn(row, index));
   if (width < MIN_WIDTH || longest.size < 2 || rows.filter(goesOn).length <= endHere.length) return undefined;
   const whole = joinRows(rows, goesOn, width);
-  // Also shorter lines go on: a mail broke them.
+  // Shorter lines continue too, so a mail wrapped them.
   const isWrapped = whole.some((text, index) => isOpen([text]) && isRest(text, whole[index + 1] ?? ''));
   return isWrapped ? undefined : whole;
 }
 
-/** Before a new word, or behind a whole one. Paths, URLs and values of flags are cut anywhere. */
+/** Whether the break is at a word boundary. Paths, URLs and flag values are split anywhere. */
 const isBetweenWords = (before: string, next: string): boolean =>
   /^["'({-]/.test(next) || /(?:^|\s)["'({]*[A-Za-z]+["',;:.)}]*$/.test(before);
 
-/** Puts the pieces together as they are, with the blank that was lost where a line is one character too short. */
+/** Concatenates the pieces, restoring the lost space where a line is one character short. */
 function joinRows(rows: readonly Row[], goesOn: (row: Row, index: number) => boolean, longest: number): string[] {
   const whole: string[] = [];
   for (const [index, row] of rows.entries()) {
@@ -149,7 +149,7 @@ function closeRows(rows: readonly Row[]): string[] | undefined {
 }
 
 const MAIL_WIDTH = 80;
-/** From here on a mail breaks a line. */
+/** Column at which mails wrap. */
 const MAIL_FILL = 72;
 /** Another program's message. */
 const PROGRAM = /^(?:x509|tls|rpc error|curl|Error|ERROR|panic|fatal|WARNING|etcd\w*|(?:ba)?sh|systemd)(?:\[\d+\])?: /;
@@ -157,26 +157,26 @@ const PROGRAM = /^(?:x509|tls|rpc error|curl|Error|ERROR|panic|fatal|WARNING|etc
 const isTerminalWidth = (row: string): boolean =>
   (row.length >= 80 && (row.length % 20 === 0 || row.length === 132)) || (row.length === MIN_WIDTH && /\w$/.test(row));
 
-/** No row is longer than the terminal. Forms indent what goes on by two blanks. */
+/** No row is longer than the terminal. Forms indent continuation lines by two spaces. */
 const isCutByTerminal = (row: string, longest: number): boolean =>
   row.length >= longest - 2 && isTerminalWidth(row.replace(/^ {2}/, ''));
 
-/** A log line whose last quotation has no end. */
+/** Whether a log line has an unclosed quotation. */
 function isOpen(pieces: readonly string[]): boolean {
   const text = pieces.join(' ');
   return isStart(pieces[0] ?? '') && text.length < 4096 && text.replace(/\\./g, '').split('"').length % 2 === 0;
 }
 
-/** A quotation or a bracket stands for itself, too. */
+/** A quote or bracket also starts a word. */
 const isWord = (text = ''): boolean => /^['([]/.test(text) || isKnownWord(/^\w*/.exec(text)?.[0]);
 
-/** A terminal cuts within words, at the same width each time; a mail between them. */
+/** A terminal wraps within words at a fixed width; a mail wraps between words. */
 function joinPieces([first = '', ...others]: readonly string[], longest: number): string {
   const indent = Math.min(...others.map((each) => each.search(/\S/)));
-  // One blank may belong to the line.
+  // One space may belong to the line.
   const rest = others.map((each) => each.slice(indent > 1 ? indent : 0));
   const isCut =
-    // A mail would have broken the line at an earlier blank.
+    // A mail would have broken the line at an earlier space.
     (isTerminalWidth(first) || first.trimEnd().lastIndexOf(' ') > MAIL_WIDTH) &&
     rest.slice(0, -1).every(({ length }) => length === first.length) &&
     // A mail's line may have a terminal's width by chance.
@@ -189,7 +189,7 @@ function joinPieces([first = '', ...others]: readonly string[], longest: number)
     .trim();
 }
 
-/** `fold -s` cuts only words that no line has room for. Other programs leave them whole, and with them a longer line. */
+/** `fold -s` splits only words longer than a line. Other programs keep them whole, on a longer line. */
 const isCutWord = (before: string, next: string, longest: number): boolean =>
   longest <= MAIL_WIDTH &&
   before.length === longest &&

@@ -1,6 +1,6 @@
 /** Finds rows of configuration files in a pasted text: their keys look like the prefixes of errors ("tls: verify"). */
 
-/** A value has no blanks, or is quoted, a list or a map. What programs report under such keys are sentences. */
+/** A value has no spaces, or is quoted, a list or a map. Messages with the same prefixes are sentences. */
 const VALUE = String.raw`(?:[|>][+-]?|&\S+|"\S*"|'\S*'|\[.*\]|\{.*\}|[^\s"'{[]\S*)?(?:\s+#.*)?`;
 const YAML = new RegExp(String.raw`^(\s*)(?:- )*(?:[a-z_][\w./-]*:(?:\s+${VALUE})?|- ${VALUE})\s*$`);
 const PARENT = /^(\s*)(?:- )*[a-z_][\w./-]*:\s*(?:#.*)?$/;
@@ -10,7 +10,7 @@ const INI = /^\s*[\w][\w ./-]{0,60}\s*=\s*.*$|^\s*[#;]/;
 
 const getIndent = (row: string): number => row.search(/\S/);
 
-/** From a row on, as long as the rows go on like it. */
+/** Counts the consecutive rows from `start` that match. */
 const countRows = (rows: readonly string[], start: number, isPart: (row: string) => boolean): number => {
   const length = rows.slice(start).findIndex((row) => !isPart(row));
   return length < 0 ? rows.length - start : length;
@@ -20,7 +20,7 @@ function countBlock(rows: readonly string[], start: number): number {
   const [row = '', next = ''] = rows.slice(start, start + 2);
   if (INI_SECTION.test(row) && INI.test(next)) return 1 + countRows(rows, start + 1, (each) => INI.test(each));
   if (/^\s*[{[]\s*$/.test(row) && JSON_ROW.test(next)) return countRows(rows, start, (each) => JSON_ROW.test(each));
-  // Only a key with others below it is no message.
+  // A key without a value counts only if nested keys follow.
   const isNested = PARENT.test(row) && YAML.test(next) && (getIndent(next) > getIndent(row) || /^\s*- /.test(next));
   if (!isNested) return 0;
   return countRows(rows, start, (each) => YAML.test(each) && getIndent(each) >= getIndent(row));

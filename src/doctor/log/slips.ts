@@ -1,8 +1,6 @@
-/** Corrects what typing and copying did to a text. */
+/** Corrects the letter case and typos of texts that users retyped. */
 
-/** Restores the letter case of a text that was typed from memory or written in capitals: rules look for the exact words. */
-
-/** Words and phrases of errors that are never written otherwise. */
+/** Words and phrases of errors that always have this case. */
 const PHRASES = [
   'IP SANs|use SANs|PEM data|PEM block|TLS handshake|Common Name|CommonName|DNSNames|KeyFile|CertFile|ServerName',
   'HTTP response to HTTPS client|HTTP/1.1|Get "http|Get http|gRPC request|gRPC|JSON input|DNS servers|EOF',
@@ -20,7 +18,7 @@ const CONSTANT = /\b(?:etcd|ssl_error|net::err|err)_[a-z0-9_]+/g;
 
 /** @returns the text itself if it has letters of both cases */
 export function restoreCase(text: string): string {
-  // Not so names of variables and errors, such as EOF.
+  // All-caps text, but not names of variables and errors such as EOF.
   const isShouted = !/[a-z]/.test(text) && /(?:[A-Z]{2,}[^A-Z_]+){4}/.test(text);
   if (!isShouted && /[A-Z]/.test(text)) return text;
   return (isShouted ? text.toLowerCase() : text)
@@ -30,15 +28,13 @@ export function restoreCase(text: string): string {
     .replace(PHRASE, (phrase) => SPELLING.get(phrase.toLowerCase()) ?? phrase);
 }
 
-/** @returns the only case of the pasted letters, if the text that was restored from them has others */
+/** @returns the case of the pasted text, if it was all upper or all lower case and has been restored */
 export function findPastedCase(pasted: string, restored: string): { letters?: 'small' | 'capital' } {
   if (/[A-Z]/.test(restored) && !/[A-Z]/.test(pasted)) return { letters: 'small' };
   return /[a-z]/.test(restored) && !/[a-z]/.test(pasted) ? { letters: 'capital' } : {};
 }
 
-/** Corrects texts that were typed from a screen: a letter too many, missing, wrong or swapped, and blanks around colons. */
-
-/** Words of the errors that rules look for. A word that is one letter away from just one of them is meant to be it. */
+/** Words that rules match. A word one edit away from exactly one of them is corrected to it. */
 const WORDS = new Set(
   'address already authority because between certificate cluster compatible connect connection context contain deadline denied directory endpoint exceeded expired failed handshake health invalid listen lookup member mismatch network permission private protocol rejected refused remote remove request server signed specifies timeout unhealthy unknown unreachable unsupported usage valid verify version'.split(
     ' ',
@@ -61,7 +57,7 @@ export function correctSlips(text: string): string {
     .replace(/\b[a-z]{4,20}$/, completeWord);
 }
 
-/** Whole words, with which commands end, too. */
+/** Prefixes that are complete words, with which commands may end. */
 const COMPLETE = /^(?:addr|auth|cert|dead|list|look|serve|sign|time)$/;
 
 /** The last word of a line that was cut off. */
@@ -76,7 +72,10 @@ const findMeant = (word: string): string | undefined => {
   return near.length === 1 ? near[0] : undefined;
 };
 
-/** Endings are no slips: "certificates", "signer", "exceed". */
+/**
+ * Whether one letter is extra, missing, wrong or swapped. Inflections are not typos: "certificates", "signer",
+ * "exceed".
+ */
 function isOneSlip(typed: string, meant: string): boolean {
   const difference = typed.length - meant.length;
   if (Math.abs(difference) > 1 || typed.length < MIN_LENGTH || typed.startsWith(meant) || meant.startsWith(typed))

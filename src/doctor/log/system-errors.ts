@@ -97,11 +97,11 @@ const LACKS_SUPPORT = after(
 );
 const OF_DATA = /\bwal\b|fsync|flock|mmap|allocate space|database|backend|\bsnap|\bbolt|data.?dir/i;
 
-/** etcd has just made that folder itself: SMB and WSL 1 do not rename one with open files. */
+/** etcd has just created that folder; SMB and WSL 1 cannot rename a folder with open files. */
 export const LACKS_RENAME =
   /rename \S+\.tmp \S+wal: (?:permission denied|access is denied|operation not permitted|device or resource busy)/i;
 
-/** The data is where it cannot be, and undamaged. */
+/** The data is intact, but on an unsupported file system. */
 export const isOnUnfitFileSystem = (raw: string): boolean => LACKS_SUPPORT.test(raw) && OF_DATA.test(raw);
 
 const SYSTEM_ERROR = anyCaseOf([

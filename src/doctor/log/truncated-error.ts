@@ -46,7 +46,7 @@ const MAX_ENDING_LENGTH = 120;
 /** Marks of pagers and editors at the cut. */
 const CUT_MARKS = /(?:…|\.{3}|[>»])?$/;
 
-/** Behind the address that a certificate lacks. */
+/** Follows the address that a certificate lacks. */
 const NO_ADDRESS = "doesn't contain any IP SANs";
 
 /** @returns the completed error, or the error itself if no or several endings fit */

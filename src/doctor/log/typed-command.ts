@@ -57,7 +57,10 @@ export const hasCertificate = judgeOnce(
     lines.some(({ raw }) => GIVEN_BY_TOOL.test(raw) || CERTIFICATE_SETTING.test(raw)),
 );
 
-/** Whether each command names only endpoints elsewhere, and none answers: what it dials here, it was told by etcd. */
+/**
+ * Whether all commands name only remote endpoints and none answers, so that a local address must have been advertised
+ * by etcd.
+ */
 export const namesOthersOnly = judgeOnce((lines) => {
   const typed = lines.filter(({ raw }) => /\b(?:etcd|patroni)ctl /.test(raw));
   return (
@@ -72,9 +75,9 @@ export const readTypedCommands = judgeOnce((lines) => {
   const some = (pattern: RegExp, all: readonly LogLine[] = typed): boolean => all.some(({ raw }) => pattern.test(raw));
   return {
     isPlain: some(PLAIN_ENDPOINT) && !some(/https:/) && !some(CA) && !some(CERTIFICATE),
-    /** Whatever certificate the text has belongs to etcd. */
+    /** Any certificate in the text belongs to etcd. */
     lacksCertificate: typed.length > 0 && !some(CERTIFICATE) && !some(/ETCDCTL_CERT/, lines),
-    /** One was typed without an endpoint, or another program was started, and etcd serves its clients elsewhere. */
+    /** A command or program ran without an endpoint, and etcd listens on another address. */
     lacksEndpoint:
       some(ANSWERS_ELSEWHERE, lines) ||
       (typed.some(({ raw }) => !/endpoint[s=]|ENDPOINTS/.test(raw)) &&

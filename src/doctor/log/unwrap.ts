@@ -9,7 +9,7 @@ const IN_JSON = new RegExp(`"((?:[^"\\\\]|\\\\.)*?\\{\\\\+"${KEYS}\\\\+":(?:[^"\
 const HAS_ESCAPED_JSON = new RegExp(`\\{\\\\+"${KEYS}\\\\+":`);
 /** docker's and journald's files on one line also name the host. */
 const HAS_HOST = /^\{.{0,4000}"(?:log|MESSAGE)" ?:/;
-/** An export may be in another one. */
+/** Exports can be nested. */
 const MAX_LAYERS = 3;
 
 const ENTITIES: Readonly<Record<string, string>> = { quot: '"', apos: "'", nbsp: ' ', lt: '<', gt: '>', amp: '&' };
@@ -78,7 +78,7 @@ function restoreCharacters(text: string): string {
     .replace(/(?<![^\s"'(=])[\u2013\u2014](?=[a-z]{2})/g, '--')
     // Marks of web pages, Jira and tmux.
     .replace(MARKUP, ' ')
-    // Also the "erase line" that grep adds to its colours.
+    // Also the "erase line" that grep adds to its colors.
     .replace(/\u001b\[[0-9;]*[mK]/g, '')
     .replace(/&(?:#(\d{2,4})|#x([\da-f]{2,4})|(quot|apos|nbsp|lt|gt|amp));/gi, (whole, decimal, hex, name) => {
       if (name !== undefined) return ENTITIES[name.toLowerCase()] ?? whole;

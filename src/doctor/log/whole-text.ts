@@ -1,4 +1,4 @@
-/** Judgements about a whole log, which rules ask for at each of its lines: made once, so that long logs stay quick. */
+/** Conditions on a whole log. Rules evaluate them for each line, so they are memoized to keep long logs fast. */
 import type { LogLine } from '../evidence.ts';
 
 type Lines = readonly LogLine[];
@@ -20,6 +20,6 @@ export function ifText(
   return (_line, _match, lines) => judged(lines);
 }
 
-/** Whatever else the text has, a refused handshake with somebody comes before it. */
+/** Whether a handshake with a remote address failed, which takes precedence over other errors. */
 export const hasTlsError = (lines: Lines): boolean =>
   lines.some(({ error, remote }) => remote !== undefined && /\b(?:tls|x509): /.test(error));

@@ -57,7 +57,7 @@ export class LineSource {
   }
 
   /**
-   * @param mend rejected text, offered again for editing
+   * @param rejected text that is offered again for editing
    * @throws WizardError `interrupted` (Ctrl-C, signal), `no-terminal` when the input has ended
    */
   async ask(prompt: string, mend = ''): Promise<string> {
@@ -93,7 +93,7 @@ export class LineSource {
 
   #askTerminal(prompt: string, mend: string): Promise<string> {
     const { input, output, signal, canEdit } = this.#streams;
-    // A reader would wait for ever: the end is reported only once.
+    // A reader would wait forever: the end is reported only once.
     if (input.readableEnded) return Promise.reject(inputEndedError());
     const reader = createInterface({ input, output, terminal: canEdit, historySize: 0 });
     return new Promise<string>((resolve, reject) => {

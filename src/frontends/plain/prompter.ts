@@ -28,7 +28,7 @@ export interface Prompter {
   /** Wraps between words. */
   printText(text: string): void;
   /**
-   * @param mend rejected text, offered again for editing
+   * @param rejected text that is offered again for editing
    * @returns the trimmed text
    * @throws WizardError `interrupted`, `no-terminal`
    */
@@ -59,7 +59,7 @@ export function createPrompter(
   const canDraw =
     detectCapabilities(io.environment, io.stdin, io.stderr).canUseInk && typeof io.stdin.setRawMode === 'function';
   const canEdit = io.interactive && canDraw;
-  // @inquirer/prompts detects colours from the environment only.
+  // @inquirer/prompts detects colors from the environment only.
   if (canEdit) prepareTerminal(io.flags);
   return openPrompter({ input: io.stdin, output: io.stderr, signal: io.signal, canEdit });
 }

@@ -7,7 +7,7 @@ export const getPreset = (state: WizardState): string => getFieldText({ ...state
 
 /**
  * Handles `?` and `<`.
- * @param mend rejected text that was offered for editing
+ * @param rejected text that was offered for editing
  * @returns the same state after `?`: ask the question again
  */
 export function handleShortcut(
@@ -25,7 +25,7 @@ export function handleShortcut(
   return is('<') ? goBack(state) : undefined;
 }
 
-/** Prints why the question is asked, and each choice's diagram and failure behaviour. */
+/** Prints why the question is asked, and each choice's diagram and failure behavior. */
 function explainQuestion(prompter: Prompter, state: WizardState): void {
   const question = getQuestion(state);
   prompter.printText(question.why);

@@ -87,7 +87,7 @@ async function probeHosts(
   return refusing.length === 0 ? told : askOtherUser(prompter, told, refusing, options);
 }
 
-/** For all hosts that let the former one not in. */
+/** Asks for another user name for all hosts that rejected the previous one. */
 async function askOtherUser(
   prompter: Prompter,
   state: WizardState,

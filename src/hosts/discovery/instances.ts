@@ -57,7 +57,7 @@ function isOtherMember(etcd: EtcdInstance, wanted: MemberTarget, alone: boolean)
   return rateMatch(etcd, wanted) === 0 && !(alone && wanted.name.includes(':'));
 }
 
-/** The service of a newly installed package: it was never configured, and has the host's name and the usual ports. */
+/** The default service of a newly installed package: never configured, with the host's name and the usual ports. */
 const isUnused = ({ process, manager, effective: { settings } }: EtcdInstance): boolean =>
   process === undefined &&
   manager?.isIdle === true &&
@@ -82,7 +82,7 @@ function rateMatch(etcd: EtcdInstance, { name, clientUrl, peerUrl }: MemberTarge
     (getSetting(etcd, 'name') === name ? 8 : 0) +
     (has(clientUrl, 'advertise-client-urls', 'listen-client-urls') ? 6 : 0) +
     (has(peerUrl, 'initial-advertise-peer-urls', 'listen-peer-urls') ? 6 : 0) +
-    // Members dialled by DNS name listen on an address.
+    // Members dialed by DNS name listen on an address.
     (has(parsePort(clientUrl), ...CLIENT_PORTS) || has(parsePort(peerUrl), 'listen-peer-urls') ? 4 : 0) +
     // Containers may publish another port.
     (etcd.manager?.container?.network?.ports.some(({ outside }) =>

@@ -88,7 +88,7 @@ function* parseAssignments(text: string, value: (key: string) => string | undefi
       }
     } else if (rest.includes('=')) {
       const at = rest.indexOf('=');
-      // Assignments do not split values into words. After an unquoted blank a command would follow.
+      // Assignments do not split values into words. After an unquoted space a command would follow.
       const [words = ''] = splitShellWords(rest.slice(at + 1), (name) => value(name)?.replace(/\s+/g, ' '));
       yield { key: rest.slice(0, at), words, line };
     }

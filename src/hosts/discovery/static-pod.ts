@@ -1,4 +1,4 @@
-/** Reads how a static pod manifest starts etcd, and what became of it. */
+/** Reads how a static pod manifest starts etcd, and the pod's state. */
 import { LineCounter, parseDocument } from 'yaml';
 import { isNestedTooDeeply } from '../../base/yaml-limits.ts';
 import {

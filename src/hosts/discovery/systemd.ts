@@ -113,7 +113,7 @@ const splitWords = (text: string): string[] =>
   );
 
 /**
- * `${NAME}` is inserted as it is. `$NAME` as a separate word is split at blanks, and dropped if empty. `$$` is a dollar
+ * `${NAME}` is inserted as it is. `$NAME` as a separate word is split at spaces, and dropped if empty. `$$` is a dollar
  * sign.
  */
 function expandVariables(word: string, variable: (name: string) => string | undefined): string[] {

@@ -1,4 +1,4 @@
-/** Restores a snapshot into a throw-away member, which can be reached by root of that machine alone, and reads its checksums. */
+/** Restores a snapshot into a throwaway member, which can be reached by root of that machine alone, and reads its checksums. */
 
 import READ_LOGIN from './read-login.sh';
 import CHECK from './snapshot-check.sh';

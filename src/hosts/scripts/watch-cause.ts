@@ -1,6 +1,6 @@
 /** How the alert script finds the cause of a problem in the host's logs. */
 
-/** Lowercase patterns of log lines that name a cause, the most telling first: etcd exits, a file fails, a connection fails. */
+/** Lowercase patterns of log lines that name a cause, by priority: etcd exits, a file fails, a connection fails. */
 const CAUSES = [
   [
     '"level":"(fatal|panic)"',
@@ -17,7 +17,7 @@ const CAUSES = [
   ['x509: ', 'tls: ', 'dial tcp', 'i.o timeout'],
 ];
 
-/** Prints the latest of the most telling lines, of the first `depth` groups. */
+/** Prints the latest line of the highest priority, among the first `depth` groups. */
 const PICK_CAUSE = `
 # Lines about requests quote keys, which must not leave the host.
 /key:|took too long/ { next }

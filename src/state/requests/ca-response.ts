@@ -10,13 +10,13 @@ export interface CaResponse {
   certificates: Buffer[];
   /** A private key, or a container that may hold one. */
   privateKey: boolean;
-  /** What was sent out, not signed yet. */
+  /** The file is a signing request, not a certificate. */
   request: boolean;
   /** Why nothing, or not all of it, could be read. */
   problem?: string;
 }
 
-/** Larger is no certificate: 1 MiB. */
+/** 1 MiB; no certificate is larger. */
 export const MAX_RESPONSE_BYTES = 1024 * 1024;
 
 /** Of a file that cannot be read. */

@@ -70,7 +70,7 @@ export class RequestFolder {
     return Object.fromEntries(looked);
   }
 
-  /** The key of a client that waits here. A secret. */
+  /** A client's pending key. A secret. */
   clientKey(commonName: string): Promise<string | undefined> {
     return readIfExists(this.#keyFile(commonName));
   }
@@ -79,13 +79,13 @@ export class RequestFolder {
     await writeAtomic(this.#keyFile(commonName), keyPem, 0o600);
   }
 
-  /** The key waits no more: it is part of the client's bundle. */
+  /** Call once the key is part of the client's bundle. */
   async removeClientKey(commonName: string): Promise<void> {
     await rm(this.#keyFile(commonName), { force: true });
   }
 
   /**
-   * Records requests; their keys wait already, each where it will be used. A request that it takes the place of goes to `done/`.
+   * Records requests, whose keys are already stored where they will be used. A replaced request is moved to `done/`.
    * @param run its stamp and the profile argument
    */
   async save(made: readonly { spec: LeafSpec; csrPem: string; keyPem: string }[], run: Run): Promise<void> {
@@ -103,7 +103,10 @@ export class RequestFolder {
     await this.#change(run, (records) => ({ ...records, ...Object.fromEntries(fresh) }));
   }
 
-  /** What is in place is open no more: its files go to `done/STAMP/`; with the last one everything that came back goes there, too. */
+  /**
+   * Closes the requests of installed certificates: moves their files to `done/STAMP/`, and with the last one all
+   * returned files too.
+   */
   async archive(ids: readonly string[], run: Run): Promise<void> {
     const before = await this.#records();
     if (!ids.some((id) => before[id] !== undefined)) return;
@@ -112,7 +115,7 @@ export class RequestFolder {
     );
   }
 
-  /** Every file that is there beside what was written here, read. */
+  /** Reads every file that this program did not write. */
   async readResponses(): Promise<CaResponse[]> {
     const { MAX_RESPONSE_BYTES, NOTHING, parseCaResponse } = await import('./ca-response.ts');
     const ours = await this.#written();
@@ -121,7 +124,7 @@ export class RequestFolder {
         const path = join(this.folder, name);
         try {
           const { bytes } = await readRegularFile(path, MAX_RESPONSE_BYTES);
-          // A desk may have written the certificate over the request.
+          // The CA's operator may have overwritten the request with the certificate.
           return ours.get(name) === withoutBreaks(bytes.toString('latin1')) ? [] : [parseCaResponse(name, bytes)];
         } catch (cause) {
           if (!(cause instanceof UnreadableFileError)) throw cause;
@@ -206,7 +209,7 @@ export class RequestFolder {
     return (await readJson(join(this.folder, INDEX), isIndex)) ?? {};
   }
 
-  /** What was written here to be signed, by its file's name. */
+  /** The requests that this program wrote, by file name. */
   async #written(): Promise<Map<string, string>> {
     return new Map(
       Object.values(await this.#records()).map(({ spec, csrPem }) => [getRequestFile(spec), withoutBreaks(csrPem)]),
@@ -232,6 +235,6 @@ export class RequestFolder {
 /** A mail or git may have changed the line ends. */
 const withoutBreaks = (text: string): string => text.replace(/\s/g, '');
 
-/** By host and certificate, pi2 before pi10, whichever host was the quickest. */
+/** By host and certificate, pi2 before pi10, regardless of which host finished first. */
 const sorted = (records: Records): Records =>
   Object.fromEntries(Object.entries(records).sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true })));

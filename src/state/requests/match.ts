@@ -27,7 +27,7 @@ export interface MatchInput {
   /** PEM of what the cluster trusts, and of the CAs above and below it that are known. */
   anchors: Partial<Record<Anchor, string>>;
   chainPem?: string;
-  /** base64 SubjectPublicKeyInfo of certificates that are in place already: they may lie here still. */
+  /** base64 SubjectPublicKeyInfo of certificates that are already installed, whose files may still be here. */
   settled: readonly string[];
   /** Epoch milliseconds. */
   now: number;
@@ -45,7 +45,7 @@ export interface MatchResult {
   /** Files that certificates were taken from. */
   used: string[];
   refused: ResponseWarning[];
-  /** What differs from what was asked for and is let pass, by leaf id. */
+  /** Tolerated differences from the request, by leaf id. */
   notes: { leaf: string; text: string }[];
 }
 
@@ -68,7 +68,7 @@ export function matchResponses(input: MatchInput): MatchResult {
     if (!info.isCa && !known.includes(info.publicKey))
       refuse(file, t`${nameOf(info)} belongs to none of the open requests: its key is another one.`);
   for (const [id, { spec, publicKey }] of requests) {
-    // The one that lasts longest, should several have come back.
+    // If several were returned, the one that expires last.
     const judged = uniqueCertificates(candidates.filter(({ info }) => info.publicKey === publicKey))
       .sort((a, b) => b.info.notAfter - a.info.notAfter)
       .map((candidate) => ({ candidate, ...judge(spec, candidate, authorities, input) }));
@@ -113,7 +113,7 @@ function readable(answer: CaResponse, refuse: (file: string, text: string) => vo
 const nameOf = ({ commonName, subject, serial }: CertificateInfo): string =>
   `"${commonName ?? (subject || t`serial ${serial}`)}"`;
 
-/** What is wrong with a certificate, what is worth telling of it, and the file that a member is given. */
+/** Returns a certificate's faults, its notes, and the PEM to install on the member. */
 function judge(
   spec: LeafSpec,
   { pem, info, certificate }: Candidate,
@@ -129,7 +129,7 @@ function judge(
   );
   const intermediates = usable.map((each) => each.pem).join('') + chainPem;
   const verified = verifyForRole(spec.role, { leaf: pem, intermediates, roots, now });
-  // Problems that the plan would find are worded by it, those of the chain by the verification.
+  // Problems that the plan would find use its wording; chain problems use the verification's.
   const faults = findLeafProblems(spec, info, now, undefined, [], true);
   const chain = (verified.ok ? [] : verified.problems)
     .filter(({ code }) => faults.length === 0 || !TOLD_BY_PLAN.includes(code))
@@ -141,19 +141,19 @@ function judge(
   return {
     problems,
     notes: [...differences(spec, info), ...lifetime(spec, info, now)],
-    // From the leaf's issuer to the CA that members trust and on to below the root: no root is sent in a handshake.
+    // From the leaf's issuer up to, but excluding, the root, which is never sent in a handshake.
     pem: pem + toCertificatePem(...[...path, ...above].filter(({ info }) => !info.selfSigned)),
   };
 }
 
 const TOLD_BY_PLAN = ['incompatible-usage', 'expired', 'not-yet-valid'];
 
-/** What `leafMatches` lets pass: more names or usages than were asked for, another subject where none counts. */
+/** Differences that `leafMatches` tolerates: extra names or usages, or another subject where it does not matter. */
 const differences = (spec: LeafSpec, info: CertificateInfo): string[] => findLeafProblems(spec, info, info.notBefore);
 
 function lifetime({ validityDays }: LeafSpec, { notAfter }: CertificateInfo, now: number): string[] {
   const days = Math.floor((notAfter - now) / DAY_MS);
-  // A day off: the desk's clock, or the end of a day.
+  // Tolerates one day, for the CA's clock or rounding to the end of a day.
   if (days >= validityDays - 1) return [];
   return [
     t`it is good for ${days} ${days === 1 ? t`day` : t`days`} instead of ${validityDays}, until ${formatDay(notAfter)}`,

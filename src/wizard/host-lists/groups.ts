@@ -5,7 +5,7 @@ import { t } from '../../base/language.ts';
 const MEMBERS = [/^etcd$/i, /^controllers?$/i];
 /** K3s runs etcd on its servers, kubeadm on its control plane. */
 const SERVERS = /(?:^|[^a-z])(?:servers?|masters?|control[-_ ]?plane)$/i;
-/** Without these beside them, "servers" says nothing about etcd. */
+/** "servers" implies etcd only if the list also has one of these groups. */
 const AGENTS = /(?:^|[^a-z])(?:agents?|workers?|nodes?|clients?)$/i;
 
 /** Selects the hosts that run etcd, or all if the list does not say which. */

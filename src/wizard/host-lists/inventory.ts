@@ -39,7 +39,7 @@ export class Inventory {
     );
     const parents = this.#findParents();
     const chosen = selectMembers(names, (name) => this.#listGroups(name, parents));
-    // One more than are accepted, so that the list is refused for its length.
+    // One more than the limit, so that the list is rejected as too long.
     const entries = chosen.members.slice(0, MAX_HOSTS + 1).map((name) => ({
       host: toListedHost({ ...this.#inheritVariables(name, parents), inventoryhostname: name }),
       line: this.#hosts.get(name)?.line,

@@ -34,7 +34,7 @@ export function readLines(text: string): ListResult {
     const parts = raw
       .replace(/^[^\d@]*[^\d@:]:\s*$|^[^.@]*[[({]\s*$|^[\s\])}]+$/, '')
       .replace(/(^|\s)(?:#|\/\/).*$/, '')
-      // A remark behind an address: `(SSD, 8 GB)`.
+      // A note after an address: `(SSD, 8 GB)`.
       .replace(/(?<=\d\s+)\((?![^()]*\d\.\d)[^()]*\)/g, '')
       .split(/[,;]+/)
       .flatMap(splitSentence)
@@ -92,7 +92,7 @@ function splitSentence(part: string): string[] {
   return hosts.every((each) => findAddresses(each).length > 0) ? hosts : [part];
 }
 
-/** Addresses and logins with only blanks between them are separate hosts. */
+/** Addresses and logins with only spaces between them are separate hosts. */
 function splitHosts(line: string): string[] {
   if (line.length > MAX_LENGTH) return [line];
   const words = line.split(/\s+/);
@@ -199,7 +199,7 @@ function placeOthers(host: Parsed, isTable: boolean, others: readonly string[]):
   };
 }
 
-/** The path of a key may have blanks. */
+/** The path of a key may have spaces. */
 const splitQuoted = (line: string): string[] =>
   (line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
 

@@ -1,4 +1,4 @@
-/** Sentences about what a list had beside its hosts. They never quote it: it may contain a password. */
+/** Notes on the parts of a list that are not hosts. They never quote the list, which may contain a password. */
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 

@@ -1,5 +1,5 @@
 /**
- * Hosts in the output of any program: leases, neighbours, scans, members of another cluster. Takes the lines that have an address in
+ * Hosts in the output of any program: leases, neighbors, scans, members of another cluster. Takes the lines that have an address in
  * the same place, and the word beside it if that can only be the host's name.
  */
 import { t } from '../../base/language.ts';
@@ -20,11 +20,11 @@ interface Row {
   first?: string;
   before?: string;
   after?: string;
-  /** False for one of several addresses in a sentence: only other rows can tell which is the host's. */
+  /** False for one of several addresses in a sentence: only other rows can show which is the host's. */
   isClear: boolean;
   /** A name in brackets, or with the address in brackets, is one even if no other row confirms it. */
   isSure: boolean;
-  /** Rows of one kind have the address behind as many words, or begin with the same word. */
+  /** Rows of one kind have the address at the same word position, or begin with the same word. */
   kinds: readonly string[];
 }
 
@@ -42,12 +42,12 @@ const NO_NAME = new RegExp(
   'i',
 );
 
-/** Long enough for every name beside an address. */
+/** Long enough forevery name beside an address. */
 const REACH = 100;
 const MARKS = `\\s"'(),;|[\\]<>=`;
 const LAST_WORD = new RegExp(`([^${MARKS}]+?):?[${MARKS}]*$`);
 const FIRST_WORD = new RegExp(`^[${MARKS}]*([^${MARKS}]+)`);
-/** Between two hosts of a list. Two addresses with only blanks between them may be columns. */
+/** Between two hosts of a list. Two addresses with only spaces between them may be columns. */
 const BETWEEN = new RegExp(
   `^(?:[:/][^${MARKS}]*)?["')\\s]*(?:[,;|&+]|(?:and|et|und|и|和)\\s)[${MARKS}]*(?:[\\w.-]+@)?$`,
 );

@@ -7,7 +7,7 @@ const ADDRESSES =
   /\b(\d{1,3}\.\d{1,3}\.\d{1,3}\.)(\d{1,3})(?:[–-]|\.\.| (?:[–-]|to|à|до|至|到) (?=\1))(?:\1)?(\d{1,3})(?![\w.])/;
 /** `10.0.11.1/2/3`; with one number it is the size of a network. */
 const ENDS = /^(.*\d{1,3}\.\d{1,3}\.\d{1,3}\.)(\d{1,3}(?:\/\d{1,3}){2,})$/;
-/** `pi1-3`: a name of its own, unless as many addresses stand beside it. */
+/** `pi1-3`: a single name, unless it is paired with as many addresses. */
 const BARE = /^([a-z][\w-]*?)(\d{1,9})(?:[–-]|\.\.)(\d{1,9})$/i;
 
 /** @returns the pattern itself if it has no range that counts up */
@@ -16,7 +16,7 @@ export function expandRange(pattern: string): string[] {
   if (whole === '' || Number(to) < Number(from)) return [pattern];
   const at = pattern.indexOf(whole);
   const [before, after] = [pattern.slice(0, at), pattern.slice(at + whole.length)];
-  // One more than are accepted, so that the list is refused for its length.
+  // One more than the limit, so that the list is rejected as too long.
   const count = Math.min(Number(to) - Number(from) + 1, MAX_HOSTS + 1);
   const ends = expandRange(after);
   return Array.from({ length: count }, (_, step) => String(Number(from) + step).padStart(from.length, '0'))

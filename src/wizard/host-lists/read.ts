@@ -1,4 +1,4 @@
-/** Recognises the form of a list of hosts: typed lines, /etc/hosts, inventories, tables, settings, what programs print. */
+/** Recognizes the form of a list of hosts: typed lines, /etc/hosts, inventories, tables, settings, what programs print. */
 import { t } from '../../base/language.ts';
 import { readIniInventory } from './inventory.ts';
 import { readLines } from './lines.ts';
@@ -9,7 +9,7 @@ import { normalizeText } from './text.ts';
 import type { ListReader, ListResult } from './types.ts';
 import { isAddressLike } from './words.ts';
 
-/** In this order: each recognises its form, and the last one takes everything. */
+/** In this order: each recognizes its form, and the last one takes everything. */
 const READERS: readonly ListReader[] = [readIniInventory, readSettings, readTable, readLines];
 
 export function readList(text: string): ListResult {

@@ -100,7 +100,7 @@ function readRecords(titles: readonly string[], rows: readonly Row[], others: re
   };
 }
 
-/** Neighbours in a network include its broadcast address and the computer itself. */
+/** Neighbors in a network include its broadcast address and the computer itself. */
 const isSharedAddress = (address: string): boolean => isIP(address) !== 0 && validateAddress(address) !== undefined;
 
 /** `Total;2` below the hosts: a number in place of an address. */
@@ -119,7 +119,7 @@ function isTitleRow(cells: readonly string[]): boolean {
 export const isTitleLine = (line: string): boolean =>
   isTitleRow(line.split(/[\t;|,]|\s+/)) && line.split(/[\t;|,]|\s+/).filter(findField).length > 1;
 
-/** Columns with only blanks between them, as commands print them. Cells may be empty, and long ones push the others aside. */
+/** Columns with only spaces between them, as commands print them. Cells may be empty, and long ones push the others aside. */
 function readAligned(text: string): ListResult | undefined {
   const lines = text.split('\n').flatMap((each, index) => (/\w/.test(each) ? [{ text: each, line: index + 1 }] : []));
   const titles = lines.slice(0, MAX_LINES_ABOVE).map((each) => splitColumns(each.text));
@@ -136,7 +136,7 @@ function readAligned(text: string): ListResult | undefined {
     const isWhole = !isSpaced || words.length === columns.length;
     const ways = [...(isSpaced ? placeWords(row, columns) : []), ...(isWhole ? [words] : [])];
     const placed = ways.find((each) => address < 0 || isAddressCell(each[address] ?? ''));
-    // A single word continues the cell above it. A neighbour without a hardware address did not answer.
+    // A single word continues the cell above it. A neighbor without a hardware address did not answer.
     const isRow = (words.length > 1 || columns.length === 1) && !words.includes('(incomplete)');
     const cells = isRow ? (placed ?? findCells(row, fields, address)) : undefined;
     if (cells === undefined) others.push(line);
@@ -166,14 +166,14 @@ function findCells(row: string, fields: readonly unknown[], address: number): st
 
 const WIDE_GAP = /\S\s{2,}\S/;
 
-/** Titles have blanks if there are wider gaps between them. */
+/** Titles have spaces if there are wider gaps between them. */
 function splitColumns(line: string): { cell: string; start: number }[] {
   const pattern = WIDE_GAP.test(line) ? /\S+(?: \S+)*/g : /\S+/g;
   return [...line.matchAll(pattern)].map(({ 0: cell, index }) => ({ cell, start: index }));
 }
 
 /**
- * Puts each word below the title that begins at or before it; a copied table may lack the first blank.
+ * Puts each word below the title that begins at or before it; a copied table may lack the first space.
  * @returns no way to do so if a cell would have a wide gap
  */
 function placeWords(row: string, columns: readonly { start: number }[]): string[][] {
@@ -191,7 +191,7 @@ function placeWords(row: string, columns: readonly { start: number }[]): string[
   return [cells];
 }
 
-/** Titles for columns without one, by what all their cells look like. Each is used once. */
+/** Infers missing column titles from the shape of the cells. Each title is used once. */
 const LOOKS: readonly (readonly [title: string, isFine: (cell: string, row: number) => boolean])[] = [
   ['ip', (cell) => isAddressLike(trimAddress(cell.replace(/^.*@/, '')))],
   ['number', (cell, row) => cell.replace(/\.$/, '') === String(row + 1)],

@@ -1,4 +1,4 @@
-/** Prepares pasted text, so that the readers only see plain line breaks, blanks, commas and quotes. */
+/** Prepares pasted text, so that the readers only see plain line breaks, spaces, commas and quotes. */
 import { t } from '../../base/language.ts';
 
 /** An inventory of 99 hosts has 20 kB, a scan of 254 addresses with their open ports 100 kB. */
@@ -8,7 +8,7 @@ const MAX_LINES = 10_000;
 /** Characters that word processors, chats and web pages put in place of the typed ones. */
 const REPLACEMENTS: readonly [RegExp, string][] = [
   [/[\ufeff\u200b\u2060]/g, ''],
-  // Colours of a terminal.
+  // Colors of a terminal.
   [/\u001b\[[0-9;]*[mK]/g, ''],
   [/\r\n?|[\u0085\u2028\u2029]/g, '\n'],
   [/[\u00a0\u2000-\u200a\u202f\u3000]/g, ' '],

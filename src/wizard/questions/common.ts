@@ -1,4 +1,4 @@
-/** What questions leave out, and checks that several of them need. */
+/** Defaults for the fields that questions omit, and shared checks. */
 
 import { t } from '../../base/language.ts';
 import { normalizeName } from '../../base/nearest.ts';

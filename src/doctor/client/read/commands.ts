@@ -243,7 +243,7 @@ export const readEtcdctl =
       ({ key, start }) => start >= 0 && /^(?:--|ETCDCTL_)(?:endpoint|peers|ca|cert|key)/i.test(key),
     );
     const isOffline = subcommand?.text === 'snapshot' && !words.some(({ text }) => text === 'save');
-    // etcd's own unit may run a bare etcdctl.
+    // etcd's own unit may run etcdctl without settings.
     if (isOffline || (!hasSettings && (!subcommand || source.knownOnly || ETCD_SERVER.test(source.text))))
       return undefined;
     const api = findText(section, ['ETCDCTL_API']);

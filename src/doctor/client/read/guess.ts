@@ -28,7 +28,7 @@ function findEndpoints(literals: Literal[], isCode: boolean): Literal[] {
     hosts.filter((each) => isAboutEtcd(each) || ports.has(each.scope)),
     isCode ? addresses : [],
     isCode ? hosts : [],
-    // etcd may listen on any port, but several settings with addresses would be a blind guess.
+    // etcd may listen on any port, but choosing among several address settings would be a blind guess.
     new Set(addresses.map(describe)).size === 1 ? addresses.filter(({ text }) => /^https?:.*:\d+\/?$/.test(text)) : [],
   ];
   return choices.find((choice) => choice.length > 0) ?? [];

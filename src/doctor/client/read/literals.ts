@@ -64,7 +64,7 @@ function scanLine({ source, literals, outer, inherited }: Scanner, row: string, 
       (names.length > 0 || /^(?:host|port)$/.test(name));
     const isPem = isInline(text) || token.startsWith('|');
     if (!isName && (isWord || isPem || [ADDRESS, CERTIFICATE_FILE, PATH].some((shape) => shape.test(text)))) {
-      // In `rootCertificate: fs.readFileSync("…")` the first name is the telling one.
+      // In `rootCertificate: fs.readFileSync("…")` the first name is the relevant one.
       if (!isWord && !ADDRESS.test(text))
         name = names.findLast((each) => guessRole(each) || PAIR.test(each)) ?? (pair || name);
       const isNear =

@@ -162,7 +162,7 @@ export function readShell(source: Source): { commands: Command[]; variables: Fie
       });
     return words;
   };
-  // In a unit, variables apply wherever they stand.
+  // In a unit, variables apply regardless of their position.
   const rank = ([first]: Span[]) => Number(!isUnit || !source.text.startsWith('Environment', first?.start));
   for (const spans of splitCommands(source, { start: 0, end: source.text.length }).sort((a, b) => rank(a) - rank(b))) {
     if (spans[0]) spans[0].start += /^(?:Environment=|Exec\w+=[-@+!]*)/.exec(slice(source, spans[0]))?.[0].length ?? 0;

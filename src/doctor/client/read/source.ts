@@ -11,7 +11,7 @@ export interface ReadOptions {
   environment?: Record<string, string | undefined> | undefined;
   /** For pasted text: reads only programs of the table, and only connections that clearly go to etcd. */
   knownOnly?: boolean | undefined;
-  /** What a file holds. It is asked for files whose setting does not tell. */
+  /** Detects a file's role from its content, for files whose setting name is ambiguous. */
   findRole?(path: string): ClientFileRole | undefined;
 }
 
@@ -68,7 +68,7 @@ type Role =
   | 'pinned'
   | 'login'
   | 'passphrase'
-  /** Stands in for a file, but is not a path to one. */
+  /** Replaces a file: inline data instead of a path. */
   | `${ClientFileRole}Data`;
 
 export interface Rules {
@@ -86,7 +86,7 @@ export interface Rules {
   isGeneral?: true;
   /** Default: the working directory. */
   base?: 'config';
-  /** Where people put TLS settings that the program does not read. */
+  /** Wrong places for TLS settings, where the program ignores them. */
   misplaced?: RegExp;
 }
 

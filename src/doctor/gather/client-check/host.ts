@@ -14,7 +14,7 @@ export interface TlsRequest {
 
 export interface Channel {
   socket: Duplex;
-  /** What ended it, which has the number of a TLS alert. Call it after the socket has failed. */
+  /** The error that closed the connection, with the TLS alert number. Call it after the socket has failed. */
   readFailure(): Promise<string>;
 }
 
@@ -23,7 +23,7 @@ export interface ClientHost {
   name?: string;
   workingFolder: string;
   now(): number;
-  /** What a command needs before it to change files of this owner. */
+  /** The prefix that a command needs to change files of this owner. */
   getSudo(owner: string | undefined): string;
   /** @param instance of a systemd template, which is preferred if it was started */
   findService(name: string, instance: string): Promise<ClientTest['service']>;

@@ -56,7 +56,7 @@ export function createLocalHost(
 
 /** @throws EndpointError if the handshake fails */
 export async function connectTls(raw: Duplex, request: TlsRequest, own: SecureContextOptions): Promise<Channel> {
-  // Whether a key is strong enough is for etcd to say.
+  // Whether a key is strong enough is for etcd to decide.
   const context = createSecureContext({ ...own, ca: own.ca ?? [], ciphers: 'DEFAULT:@SECLEVEL=0' });
   const secured = await openTls(raw, { host: request.name, port: request.port, secure: true }, context, {
     clientCertificate: own.cert !== undefined,

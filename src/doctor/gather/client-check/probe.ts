@@ -1,4 +1,4 @@
-/** Measures one endpoint as the client would meet it: the port, then one real request with the client's files. */
+/** Measures one endpoint as the client sees it: the port, then one real request with the client's files. */
 
 import { isIP } from 'node:net';
 import { cleanLine } from '../../../base/clean.ts';

@@ -1,4 +1,4 @@
-/** Reads a client's settings, with a look into the files whose role the text leaves open. */
+/** Reads a client's settings, and inspects files whose role is not clear from the text. */
 
 import { dirname, resolve } from 'node:path/posix';
 import type { ClientFileRole } from '../../client/evidence.ts';
