@@ -11,7 +11,7 @@ export function setCommandNames(names: readonly string[]): void {
   command = matchCommands(names.join('|'));
 }
 
-/** For the single executable, which may lie anywhere and have any name. @param name as the user typed it */
+/** For the single executable, which may have any path and name. @param name as the user typed it */
 export function setExecutable(name: string): void {
   executable = name;
 }
@@ -28,7 +28,7 @@ function getProgramName(environment: NodeJS.ProcessEnv): string {
   return isWindows() ? 'npm.cmd start --silent --' : 'npm start --silent --';
 }
 
-/** Writes this program's commands in a text as the user can type them. */
+/** Rewrites this program's commands in a text to the form that the user can type. */
 export const nameProgram = (text: string, environment: NodeJS.ProcessEnv = process.env): string =>
   (isPowerShell(environment) ? text.replace(EVALUATION, '$1 | Out-String | Invoke-Expression') : text).replace(
     command,

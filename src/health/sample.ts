@@ -3,7 +3,7 @@
 import { t } from '../base/language.ts';
 import type { EndpointClient } from '../etcd-client/endpoint.ts';
 import { EndpointError } from '../etcd-client/failure.ts';
-import { inspectChain } from './certificate-cache.ts';
+import { inspectChain } from './inspect-chain.ts';
 import type { Endpoint, Sample } from './types.ts';
 
 /** The key that etcdctl's `endpoint health` reads; it need not exist. */

@@ -5,7 +5,7 @@ import { quote } from '../../base/quote.ts';
 import { listMembers } from '../../etcd/members.ts';
 import type { Timeouts } from '../../etcd-client/connect.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { createInspector } from '../../health/certificate-cache.ts';
+
 import { findFirstExpiry, type ProfileStatus, summarizeStatus } from '../../health/status.ts';
 import { sampleCluster } from '../../health/wait.ts';
 import { buildExpiryTable } from '../../plan/expiry-table.ts';
@@ -27,10 +27,10 @@ export async function readProfileStatus(
 ): Promise<ProfileStatus> {
   try {
     const kept = new ClusterState(io.paths.state, profile.name);
-    const [state, access, inspect] = await Promise.all([
+    const [state, access, { inspectCertificates: inspect }] = await Promise.all([
       kept.read(),
       readMemberAccess(profile, kept),
-      createInspector(),
+      import('../../pki/certificate.ts'),
     ]);
     const rows = buildExpiryTable({ profile, facts: [], state, now: Date.now(), inspect });
     const expiry = findFirstExpiry(rows);

@@ -7,7 +7,7 @@ import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect, createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { cleanLine } from '../../base/clean.ts';
-import { inspectChain } from '../../health/certificate-cache.ts';
+import { inspectChain } from '../../health/inspect-chain.ts';
 import { formatName } from '../../pki/distinguished-name.ts';
 import { toPem } from '../../pki/pem.ts';
 import type { DialEvidence } from '../evidence.ts';

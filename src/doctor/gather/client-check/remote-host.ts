@@ -1,4 +1,5 @@
 /** A client's host behind a transport. Its private keys stay there: openssl on the host makes the handshake. */
+
 import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { decodeText } from '../../../base/decode-text.ts';
@@ -18,6 +19,7 @@ import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
 import { getInit } from '../../../runtimes/init.ts';
 import type { ClientFileEvidence } from '../../client/evidence.ts';
 import { buildKeyFile, buildPublicFile, FileReport } from '../host-files.ts';
+import { encodeQuestions, type Question } from '../host-questions.ts';
 import { type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type TlsRequest } from './host.ts';
 import { connectTls } from './local-host.ts';
 
@@ -58,9 +60,8 @@ export class HostScripts {
     return { restart, ...(user && user !== 'root' && { user }), ...(group && { group }) };
   }
 
-  async inspectFiles(questions: readonly (readonly [kind: string, value: string])[]): Promise<FileReport> {
-    const lines = questions.filter(([, value]) => !/[\t\n\r\0]/.test(value)).map((each) => `${each.join('\t')}\n`);
-    const input = scriptThenInput(DOCTOR_FILES_SCRIPT, Buffer.from(`${lines.join('')}end\t\n`));
+  async inspectFiles(questions: readonly Question[]): Promise<FileReport> {
+    const input = scriptThenInput(DOCTOR_FILES_SCRIPT, encodeQuestions(questions));
     return new FileReport(await this.run(BOOT, { input }));
   }
 
