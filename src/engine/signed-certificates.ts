@@ -73,14 +73,12 @@ export function listCertificateFindings({
       warn('answer-refused', [], {
         what: t`${cleanLine(file)}, among the returned files: ${text}`,
         why: t`It is ignored and stays where it is.`,
-        remedy: [],
       }),
     ),
     ...[...groupBy(notes, ({ text }) => text)].map(([text, leaves]) =>
       note('answer-differs', [], {
         what: t`The certificates for ${formatSome(leaves.map(({ leaf }) => leaf))}: ${text}.`,
         why: t`This differs from the request, but is harmless.`,
-        remedy: [],
       }),
     ),
   ];

@@ -1,4 +1,6 @@
 /** An etcd flag without its dashes, and its value. */
+import type { EtcdProcess } from '../base/facts.ts';
+
 export type Setting = readonly [flag: string, value: string];
 
 /** A variable for etcd that is none of its settings, and the comment that files have above it. */
@@ -38,3 +40,9 @@ export const ALLOWED_NAME_FLAGS = {
   client: 'client-cert-allowed-hostname',
   peer: 'peer-cert-allowed-hostname',
 } as const;
+
+/** The settings of a process without a configuration file: its variables, overridden by its flags. */
+export const readProcessSettings = ({ environment, argv }: EtcdProcess): Record<string, string> => ({
+  ...environment,
+  ...parseFlagVariables(argv),
+});

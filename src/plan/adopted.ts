@@ -11,8 +11,7 @@ import { getInit } from '../runtimes/init.ts';
 import { listDataFolders } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import type { AdoptedMember, ControllerState } from './controller-state.ts';
-import { getAsidePath } from './foreign.ts';
-import { describeServiceStop } from './retire.ts';
+import { describeServiceStop, planMoveAside } from './retire.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
@@ -45,19 +44,9 @@ export function planConversion({ input }: ClusterView, view: HostView): Action[]
   if (former === undefined || serviceName === undefined || runtime.hasAgent) return [];
   const init = getInit(facts.init);
   const other = former.service === serviceName ? undefined : former.service;
-  const dropIns = view.runtime.listOverrides(view).flatMap((from) => {
-    const to = getAsidePath(view, from, input.stamp);
-    return planAction('move-aside', name, {
-      id: `move-aside:${name}:${from}`,
-      title: t`move ${from} aside`,
-      why: t`It belongs to the former unit and would change the new one; nothing is deleted.`,
-      commands: [quoteAll(['mv', from, to])],
-      from,
-      to,
-    });
-  });
+  const why = t`It belongs to the former unit and would change the new one; nothing is deleted.`;
   return [
-    ...dropIns,
+    ...runtime.listOverrides(view).flatMap((path) => planMoveAside(name, layout, path, input.stamp, why)),
     ...(other === undefined
       ? []
       : planAction('stop-foreign', name, {

@@ -4,6 +4,7 @@
  * quorum. So a new name goes into the certificates first and into the flag with the next run. Removal goes the other way round.
  */
 
+import { unique } from '../base/unique.ts';
 import { ALLOWED_NAME_FLAGS, toVariableName } from '../etcd/setting.ts';
 import type { AllowedNames } from '../runtimes/settings.ts';
 import { type ClusterView, type HostView, inspectFile, tryInspect } from './view.ts';
@@ -22,9 +23,7 @@ const listRunning = ({ state, hosts }: Pick<ClusterView, 'state' | 'hosts'>): Ho
 
 /** Names that running members still require: certificates keep them until no member does. */
 export function listEffectiveNames(cluster: Pick<ClusterView, 'state' | 'hosts'>): Record<GuardedPort, string[]> {
-  const of = (port: GuardedPort) => [
-    ...new Set(listRunning(cluster).flatMap((view) => getEffectiveName(view, port) ?? [])),
-  ];
+  const of = (port: GuardedPort) => unique(listRunning(cluster).flatMap((view) => getEffectiveName(view, port) ?? []));
   return { client: of('client'), peer: of('peer') };
 }
 

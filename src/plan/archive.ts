@@ -39,7 +39,7 @@ export function inspectHostArchive(input: PlanInput, { files }: HostFacts, goArc
   const { etcd } = input.profile;
   const installed = parseVersionFolder(files[CURRENT]?.target ?? '');
   const entry = etcd.archives.find(({ arch }) => arch === goArch);
-  const base = { ...(installed !== undefined && { installed }), conflicting: [] };
+  const base = { installed, conflicting: [] };
   if (entry === undefined || !isReleasedArch(goArch)) return { ...base, needsTransfer: false, needsSwitch: false };
   const fact = input.archives?.found[goArch];
   const known = fact ?? findRecord(input, entry, goArch);
@@ -57,14 +57,12 @@ export function inspectHostArchive(input: PlanInput, { files }: HostFacts, goArc
   return {
     ...base,
     entry,
-    ...(fact && { fact }),
-    ...(version !== undefined && { version }),
-    ...(sha256 !== undefined && { sha256 }),
+    fact,
+    version,
+    sha256,
     needsTransfer,
     needsSwitch: needsTransfer || installed !== version || !REQUIRED_PROGRAMS.every(isOurs),
-    conflicting: PROGRAMS.map((program) => ({ program, path: getProgramLink(program) }))
-      .filter(({ program, path }) => files[path] !== undefined && !isOurs(program))
-      .map(({ path }) => path),
+    conflicting: PROGRAMS.filter((program) => files[getProgramLink(program)] && !isOurs(program)).map(getProgramLink),
   };
 }
 

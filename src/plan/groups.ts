@@ -1,5 +1,6 @@
 /** Groups actions and findings that are the same on several hosts. */
 import { formatCount, formatList } from '../base/format.ts';
+import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import type { PreflightFinding } from './finding.ts';
 import type { Action } from './types.ts';
@@ -47,15 +48,11 @@ export function selectFindings(findings: readonly PreflightFinding[]): { shown: 
 
 /** Hosts with the same finding share one, which names the others at the end of its first sentence. */
 function groupAlikeFindings(findings: readonly PreflightFinding[]): PreflightFinding[] {
-  const groups = new Map<string, PreflightFinding[]>();
-  for (const finding of findings) {
-    const { id, severity, what, why, remedy, hosts } = finding;
-    const isOwn = (word: string): boolean => hosts.includes(word);
-    const key = [id, severity, what, why, ...remedy]
-      .map((text) => text.replace(/[\w-]+(?:\.[\w-]+)*/g, (word) => (isOwn(word) ? '' : word)))
-      .join('\n');
-    groups.set(key, [...(groups.get(key) ?? []), finding]);
-  }
+  const groups = groupBy(findings, ({ id, severity, what, why, remedy, hosts }) =>
+    [id, severity, what, why, ...remedy]
+      .join('\n')
+      .replace(/[\w-]+(?:\.[\w-]+)*/g, (word) => (hosts.includes(word) ? '' : word)),
+  );
   return [...groups.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const more = others.flatMap(({ hosts }) => hosts);

@@ -9,14 +9,14 @@ import { planAction } from './action.ts';
 import { planConversion } from './adopted.ts';
 import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnToPackage } from './archive-actions.ts';
 import { type HostFiles, planHostFiles } from './files.ts';
-import { canStop, getAsidePath, getServiceName, listConflictingFolders, mustStopFormer } from './foreign.ts';
+import { canStop, getServiceName, listConflictingFolders, mustStopFormer } from './foreign.ts';
 import { planHostNotices } from './host-notify.ts';
 import { withTools } from './host-packages.ts';
 import { planHostRenewal } from './host-renewal.ts';
 import { planHostSnapshots } from './host-snapshots.ts';
 import type { OperationPlan } from './operation.ts';
 import { listWrittenFiles } from './restart.ts';
-import { describeServiceStop, planFormerStop } from './retire.ts';
+import { describeServiceStop, planFormerStop, planMoveAside } from './retire.ts';
 import { findSlowestRoute } from './round-trip.ts';
 import type { Action, FileChange } from './types.ts';
 import { type ClusterView, type HostView, isRunning } from './view.ts';
@@ -109,7 +109,7 @@ function planTakeover({ input }: ClusterView, view: HostView): Action[] {
   const services = [
     ...new Set(foreign.filter((process) => canStop(view, process)).flatMap((process) => getServiceName(process) ?? [])),
   ].filter((service) => former.length === 0 || service !== before);
-  const moves = listConflictingFolders(view).map((from) => ({ from, to: getAsidePath(view, from, input.stamp) }));
+  const why = t`The new member begins with an empty data directory; nothing is deleted.`;
   return [
     ...former,
     ...services.flatMap((service) =>
@@ -120,16 +120,7 @@ function planTakeover({ input }: ClusterView, view: HostView): Action[] {
         ...describeServiceStop(init, service),
       }),
     ),
-    ...moves.flatMap(({ from, to }) =>
-      planAction('move-aside', name, {
-        id: `move-aside:${name}:${from}`,
-        title: t`move ${from} aside`,
-        why: t`The new member begins with an empty data directory; nothing is deleted.`,
-        commands: [quoteAll(['mv', from, to])],
-        from,
-        to,
-      }),
-    ),
+    ...listConflictingFolders(view).flatMap((path) => planMoveAside(name, layout, path, input.stamp, why)),
   ];
 }
 

@@ -39,13 +39,13 @@ export function planFormerStop(
   });
 }
 
-/** For what is there no more it does nothing. */
-export function planMoveAside(name: string, layout: Layout, from: string, stamp: string): Action[] {
+/** The action does nothing if the path no longer exists. */
+export function planMoveAside(name: string, layout: Layout, from: string, stamp: string, why?: string): Action[] {
   const to = getAsidePath({ layout }, from, stamp);
   return planAction('move-aside', name, {
     id: `move-aside:${name}:${from}`,
     title: t`move ${from} aside`,
-    why: t`Nothing is deleted; it will be ${quote(to)}.`,
+    why: why ?? t`Nothing is deleted; it will be ${quote(to)}.`,
     commands: [quoteAll(['mv', from, to])],
     from,
     to,

@@ -8,7 +8,7 @@ import { formatCount, formatList } from '../base/format.ts';
 import { keepResults } from '../base/keep-results.ts';
 import { t } from '../base/language.ts';
 import { sha256 } from '../base/sha256.ts';
-import { parseFlagVariables } from '../etcd/setting.ts';
+import { readProcessSettings } from '../etcd/setting.ts';
 import { parseCrl } from '../pki/crl.ts';
 import { readPem } from '../pki/pem.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
@@ -49,7 +49,7 @@ export const isRevoked = (cluster: ClusterView, { serial }: CertificateInfo): bo
 /** The serial numbers that a host's member refuses. etcd reads the list at every handshake, but the setting only when it starts. */
 export function listRefusedSerials({ revocations, dataDir }: Layout, { files, etcdProcesses }: HostFacts): string[] {
   const running = etcdProcesses.find((each) => (each.dataDir ?? each.environment.ETCD_DATA_DIR) === dataDir);
-  const settings = running && { ...running.environment, ...parseFlagVariables(running.argv) };
+  const settings = running && readProcessSettings(running);
   const isInEffect = settings === undefined || settings.ETCD_CLIENT_CRL_FILE === revocations;
   return isInEffect ? (readList(files[revocations])?.serials ?? []) : [];
 }

@@ -25,7 +25,7 @@ export function renderHostTexts(cluster: ClusterView, view: HostView): HostTexts
     allowedNames,
     joins: hasJoined(cluster, view),
     revocations,
-    ...(view.peerScheme && { peerScheme: view.peerScheme }),
+    peerScheme: view.peerScheme,
   });
   const settings = built.filter((setting) => !isCompactionLeftOut(cluster, view, setting));
   const environment = buildEnvironment(goArch, version);

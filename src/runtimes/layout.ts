@@ -84,6 +84,7 @@ export interface Layout {
 
 /** Debian's package puts its default member's data here. */
 export const PACKAGE_DATA_DIR = '/var/lib/etcd/default';
+export const getBackupRoot = ({ name }: Pick<Profile, 'name'>): string => `/var/backups/etcd-wizard/${name}`;
 const SERVICE = 'etcd';
 
 const ETCD = { owner: 'etcd', group: 'etcd' };
@@ -180,7 +181,7 @@ function systemdLayout(profile: Profile): Layout {
       ...dataFolders(profile),
     ],
     ...dataPaths(profile),
-    backupRoot: `/var/backups/etcd-wizard/${profile.name}`,
+    backupRoot: getBackupRoot(profile),
   };
 }
 
@@ -229,7 +230,7 @@ function staticPodLayout(profile: Profile): Layout {
       ...dataFolders(profile, {}),
     ],
     ...dataPaths(profile),
-    backupRoot: `/var/backups/etcd-wizard/${profile.name}`,
+    backupRoot: getBackupRoot(profile),
   };
 }
 

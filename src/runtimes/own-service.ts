@@ -1,6 +1,6 @@
 /** What runtimes have in common whose members are services of the host's init system. */
 import { t } from '../base/language.ts';
-import { parseFlagVariables } from '../etcd/setting.ts';
+import { readProcessSettings } from '../etcd/setting.ts';
 import type { Init } from './init-types.ts';
 import type { Runtime } from './types.ts';
 
@@ -12,7 +12,7 @@ export const describeOwnService = (init: Init) =>
     hasAgent: false,
     followsKubeadm: false,
     refusesUnknownSettings: false,
-    readProcessSettings: ({ environment, argv }) => ({ ...environment, ...parseFlagVariables(argv) }),
+    readProcessSettings,
     isStarted: ({ service }) => service !== undefined && !['inactive', 'failed'].includes(service.active),
     isShared: () => false,
     listStartCommands: ({ serviceName }, isRunning) =>

@@ -1,4 +1,6 @@
 /** What to run after an inspection of endpoints. */
+
+import { isInitName } from '../../base/facts.ts';
 import { quote } from '../../base/quote.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import type { Finding } from '../../doctor/types.ts';
@@ -33,7 +35,7 @@ function suggestForCluster({ evidence, diagnosis }: Inspection, given: EndpointO
   const canAdopt =
     !findings.every(isPossible) &&
     evidence.members.some(({ sample }) => sample?.healthy === true) &&
-    evidence.members.every(({ manager }) => /^(?:systemd|openrc)$/.test(manager?.kind ?? 'systemd'));
+    evidence.members.every(({ manager }) => manager === undefined || isInitName(manager.kind));
   return canAdopt ? given.ssh.slice(0, 1).map((login) => `etcd-wizard adopt ${quote(login)}`) : [];
 }
 

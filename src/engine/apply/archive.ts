@@ -9,6 +9,7 @@ import type { ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import SEND_SCRIPT from './archive-send.sh';
 import switchTemplate from './archive-switch.sh';
+import { getBackupFolder } from './context.ts';
 import { runScript } from './run-on.ts';
 
 /**
@@ -56,7 +57,7 @@ export const switchPrograms = (
       PROGRAM_FOLDER,
       posix.basename(getVersionFolder(version)),
       LINK_FOLDER,
-      `/var/backups/etcd-wizard/${context.profile.name}/${context.stamp}`,
+      getBackupFolder(context),
       ...replace,
     ],
     step: t`activate etcd ${version}`,

@@ -1,6 +1,7 @@
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import type { Transport } from '../../hosts/transport.ts';
+import { getBackupRoot } from '../../runtimes/layout.ts';
 import type { ApplyContext } from '../options.ts';
 
 /** The host of actions on this machine. */
@@ -12,3 +13,6 @@ export function getTransport(context: Pick<ApplyContext, 'transports'>, host: st
   if (transport === undefined) throw new WizardError('connect', t`${host} is not connected.`, { host });
   return transport;
 }
+
+/** Where this run keeps the files that it replaces on a host. */
+export const getBackupFolder = ({ profile, stamp }: ApplyContext): string => `${getBackupRoot(profile)}/${stamp}`;

@@ -11,7 +11,7 @@ import type { ControllerState } from '../../plan/controller-state.ts';
 import type { ActionOf, Content, FileChange } from '../../plan/types.ts';
 import { getLayout } from '../../runtimes/layout.ts';
 import type { ApplyContext } from '../options.ts';
-import { getTransport } from './context.ts';
+import { getBackupFolder, getTransport } from './context.ts';
 import CORRECT_MODES from './correct-modes.sh';
 import { buildPostWriteScript } from './post-write.ts';
 import { runScript } from './run-on.ts';
@@ -74,7 +74,7 @@ export async function putFiles(context: ApplyContext, action: FilesAction): Prom
   });
   const together = (file: FileChange) =>
     action.versioned !== undefined && dirname(file.path) === action.versioned.folder;
-  const backupFolder = `/var/backups/etcd-wizard/${context.profile.name}/${context.stamp}`;
+  const backupFolder = getBackupFolder(context);
   const bundle: FileBundle = {
     folders: action.folders,
     files: written.filter((file) => !together(file)).map(remote),

@@ -8,7 +8,7 @@ import { measureFsync } from '../../hosts/disk.ts';
 import type { ActionOf, TextFile } from '../../plan/types.ts';
 import { getInit } from '../../runtimes/init.ts';
 import type { ApplyContext } from '../options.ts';
-import { getTransport } from './context.ts';
+import { getBackupFolder, getTransport } from './context.ts';
 import ENSURE_USER from './ensure-user.sh';
 import MOVE_ASIDE from './move-aside.sh';
 import { removePackages } from './package.ts';
@@ -58,7 +58,7 @@ export function runFix(
 
 async function writeTexts(context: ApplyContext, host: string, texts: readonly TextFile[]): Promise<void> {
   const files = texts.map(({ text, ...file }) => ({ ...file, content: Buffer.from(text) }));
-  const backupFolder = `/var/backups/etcd-wizard/${context.profile.name}/${context.stamp}`;
+  const backupFolder = getBackupFolder(context);
   context.touched.add(host);
   await putBundle(
     getTransport(context, host),

@@ -7,7 +7,7 @@ import type { EndpointClient } from '../../etcd-client/endpoint.ts';
 import { EndpointError } from '../../etcd-client/failure.ts';
 import { changeCluster, UnknownOutcomeError } from '../../health/change.ts';
 import { cannotMoveLearner } from '../../plan/preflight/release.ts';
-import type { ActionOf } from '../../plan/types.ts';
+import type { Action, ActionOf } from '../../plan/types.ts';
 import type { ApplyContext } from '../options.ts';
 import { getHealthTarget } from './start.ts';
 
@@ -16,42 +16,61 @@ type MemberAction = ActionOf<'member-update' | 'member-add' | 'member-remove' | 
 /** A learner on a Pi may have gigabytes to copy. */
 const CAUGHT_UP_MS = 30 * 60_000;
 
-/** @param change sends what the member list still lacks; it may run several times @throws WizardError `quorum` */
-export async function changeMembership(
+interface ApiChange {
+  step: string;
+  code: 'quorum' | 'remote';
+  /** Messages for a change that etcd refused, and for one whose outcome is unknown. */
+  refused: string;
+  unconfirmed: string;
+  retryMs?: number;
+}
+
+/** Runs an action through etcd's API. @param change sends what is still missing; it may run several times */
+export async function changeThroughApi(
   context: ApplyContext,
-  { host, kind, commands }: MemberAction,
-  what: string,
-  change: (client: EndpointClient, members: readonly EtcdMember[]) => Promise<void>,
+  { host, commands }: Action,
+  { step, code, refused, unconfirmed, retryMs }: ApiChange,
+  change: (client: EndpointClient) => Promise<void>,
 ): Promise<void> {
+  const { signal, emit, profileArg, operation } = context;
   context.touched.add(host);
   try {
-    await changeCluster(
-      await getHealthTarget(context),
-      async (client) => change(client, (await client.members()).members),
-      {
-        signal: context.signal,
-        ...(kind === 'member-promote' && { retryMs: CAUGHT_UP_MS }),
-        onRetry: (reason) => context.emit({ type: 'waiting', host, reason }),
-      },
-    );
+    const onRetry = (reason: string) => emit({ type: 'waiting', host, reason });
+    await changeCluster(await getHealthTarget(context), change, { signal, retryMs, onRetry });
   } catch (thrown) {
     if (!(thrown instanceof EndpointError)) throw thrown;
-    const details = { host, step: kind.replace('-', ' '), why: `${thrown.message}.`, cause: thrown };
-    throw thrown instanceof UnknownOutcomeError
-      ? new WizardError('quorum', t`etcd did not confirm the membership change for ${host}.`, {
-          ...details,
-          next: adviseAfterUnknownOutcome(context),
-        })
-      : new WizardError('quorum', what, { ...details, next: [t`To try it manually:`, ...commands] });
+    const details = { host, step, why: `${thrown.message}.`, cause: thrown };
+    if (!(thrown instanceof UnknownOutcomeError))
+      throw new WizardError(code, refused, { ...details, next: [t`To try it manually:`, ...commands] });
+    // Manual commands would repeat the change blindly; the same run reads the state first.
+    const next = [
+      t`Check the cluster, then run the command again. It continues from the current state:`,
+      `etcd-wizard health ${profileArg}`,
+      operation.command ?? `etcd-wizard replay ${profileArg}`,
+    ];
+    throw new WizardError(code, unconfirmed, { ...details, next });
   }
 }
 
-/** Manual commands would repeat the change blindly; the same run reads the state first. */
-export const adviseAfterUnknownOutcome = ({ profileArg, operation }: ApplyContext): string[] => [
-  t`Check the cluster, then run the command again. It continues from the current state:`,
-  `etcd-wizard health ${profileArg}`,
-  operation.command ?? `etcd-wizard replay ${profileArg}`,
-];
+/** @param change sends what the member list still lacks @throws WizardError `quorum` */
+export const changeMembership = (
+  context: ApplyContext,
+  action: MemberAction,
+  refused: string,
+  change: (client: EndpointClient, members: readonly EtcdMember[]) => Promise<void>,
+): Promise<void> =>
+  changeThroughApi(
+    context,
+    action,
+    {
+      step: action.kind.replace('-', ' '),
+      code: 'quorum',
+      refused,
+      unconfirmed: t`etcd did not confirm the membership change for ${action.host}.`,
+      retryMs: action.kind === 'member-promote' ? CAUGHT_UP_MS : undefined,
+    },
+    async (client) => change(client, (await client.members()).members),
+  );
 
 export const updateMember = (context: ApplyContext, action: ActionOf<'member-update'>): Promise<void> =>
   changeMembership(

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import type { HostFacts } from '../../base/facts.ts';
+import { isInitName } from '../../base/facts.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { CopySecrets } from '../../etcd/host-timers.ts';
@@ -109,7 +110,7 @@ function* listProblems(etcd: EtcdInstance, settings: Record<string, string>, pro
   }
   if (container !== undefined)
     yield t`etcd runs in a container. Members that systemd, OpenRC or the kubelet runs can be adopted, other containers cannot yet.`;
-  else if (manager === undefined || (manager.kind !== 'systemd' && manager.kind !== 'openrc'))
+  else if (!isInitName(manager?.kind))
     yield t`etcd was not started by a systemd unit or OpenRC service of its own. Start it by one, then adopt it.`;
   if (process?.isEnvironmentHidden) yield t`its settings can be read by root only. Allow this login to use sudo.`;
   // The new unit hides home folders from etcd, and runs it as a user of its own.

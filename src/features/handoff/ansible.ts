@@ -15,6 +15,7 @@ import { hasOwnAuthority } from '../../profile/authority.ts';
 import { openProfile } from '../../profile/store.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { convergeOverSsh, loadSecretFiles } from '../../runner/converge.ts';
+import type { Layout } from '../../runtimes/layout.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
 
@@ -53,11 +54,19 @@ export async function exportAnsible(given: CommandIo, name: string, options: Ans
   return EXIT.ok;
 }
 
+/** Why the play does not fit a runtime. */
+const UNSUPPORTED: Record<Layout['kind'], ((name: string) => string) | undefined> = {
+  systemd: undefined,
+  embedded: undefined,
+  openrc: (name) => t`On ${name} OpenRC runs etcd.`,
+  'static-pod': (name) => t`On ${name} the kubelet runs etcd.`,
+};
+
 /** @throws WizardError `unsupported` */
 function assertSupported({ hosts }: ClusterView, profileArg: string): void {
   const reasons = hosts.flatMap(({ name, layout: { kind, versionedFolder, certificateRoot } }) => {
-    if (kind !== 'systemd')
-      return [kind === 'openrc' ? t`On ${name} OpenRC runs etcd.` : t`On ${name} the kubelet runs etcd.`];
+    const unsupported = UNSUPPORTED[kind];
+    if (unsupported) return [unsupported(name)];
     return versionedFolder ? [] : [t`${name} has its certificates in kubeadm’s layout, in ${certificateRoot}.`];
   });
   if (reasons.length === 0) return;

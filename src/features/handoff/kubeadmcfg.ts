@@ -8,8 +8,8 @@ import type { CommandIo } from '../../frontends/io.ts';
 import { API_NOTES } from '../../handoff/kubeadm.ts';
 import { findRefusedNames, renderKubeadmcfg } from '../../handoff/kubeadmcfg.ts';
 import type { Rendered } from '../../handoff/types.ts';
+import { usesStaticPods } from '../../profile/kubeadm.ts';
 import type { Profile } from '../../profile/schema.ts';
-import { getLayout } from '../../runtimes/layout.ts';
 import { ClusterState } from '../../state/cluster.ts';
 
 /**
@@ -34,7 +34,7 @@ export async function renderMemberFile(
     throw new WizardError('usage', t`--member has no form "apiserver".`, {
       next: [t`Take --format v1beta4 or v1beta3.`],
     });
-  if (getLayout(profile, host).kind !== 'static-pod') {
+  if (!usesStaticPods(profile)) {
     throw new WizardError('unsupported', t`The members of ${profile.name} are no static pods.`, {
       why: t`kubeadm’s file for a member is about its static pod.`,
       next: [t`kubeadm’s configuration for this etcd from outside:`, `etcd-wizard handoff kubeadm ${profileArg}`],

@@ -17,6 +17,7 @@ import type { LoadedProfile } from '../../profile/store.ts';
 import type { ConvergeRequest } from '../../runner/converge.ts';
 import { createOwnFileError } from '../../runner/profile-edit.ts';
 import type { Converge, OperationRequest } from '../../runner/run.ts';
+import { selectRuntime } from '../../runtimes/index.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { expandHome } from '../../state/paths.ts';
 import { withRelease } from './edit.ts';
@@ -46,13 +47,13 @@ function toRelease(
   { to, archive: named = [] }: UpgradeOptions,
 ): UpgradeRequest {
   const archive = named.map((each) => expandHome(each));
-  const { name, etcd, runtime, topology } = loaded.profile;
+  const { name, etcd } = loaded.profile;
   const command = quoteAll([
     ...['etcd-wizard', 'upgrade', reference],
     ...(to ? ['--to', to] : []),
     ...archive.flatMap((each) => ['--archive', each]),
   ]);
-  const isPod = runtime === 'static-pod' || topology === 'stacked';
+  const isPod = selectRuntime(loaded.profile).runsImage;
   const isPackage = !isPod && (etcd.install ?? 'package') === 'package';
   if (isPackage && to === undefined && archive.length === 0)
     return {

@@ -5,7 +5,7 @@
 
 import { formatBytes, formatCount, formatList, pluralize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
-import { parseFlagVariables } from '../../etcd/setting.ts';
+import { readProcessSettings } from '../../etcd/setting.ts';
 import { adviseOnTiming, findTimingProblem, parseTiming } from '../../etcd/tuning.ts';
 import { listConsumerKinds } from '../../profile/consumers.ts';
 import { note, stop, warn } from '../finding.ts';
@@ -96,7 +96,7 @@ export const checkTiming: Check = ({ input, hosts, state }) => {
 export const checkEqualTiming: Check = ({ hosts, state }: ClusterView) => {
   if (state === 'new') return [];
   const timings = hosts.flatMap(({ name, process: member, current }) => {
-    const variables = member && { ...member.environment, ...parseFlagVariables(member.argv) };
+    const variables = member && readProcessSettings(member);
     // With a configuration file etcd reads nothing else.
     const effective = variables?.ETCD_CONFIG_FILE === undefined ? variables : current;
     const found = parseTiming(effective?.ETCD_HEARTBEAT_INTERVAL, effective?.ETCD_ELECTION_TIMEOUT);

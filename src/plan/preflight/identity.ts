@@ -9,7 +9,7 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { compareMemberList, formatMemberId, listMembers } from '../../etcd/members.ts';
 import { toHttps } from '../../etcd/peer-tls.ts';
-import { parseFlagVariables } from '../../etcd/setting.ts';
+import { readProcessSettings } from '../../etcd/setting.ts';
 import { mayServePlain } from '../adopted.ts';
 import { stop } from '../finding.ts';
 import { getServiceName } from '../foreign.ts';
@@ -59,7 +59,7 @@ function getKnownUrls(observed: ObservedCluster | undefined, { name, current, me
 export const checkRuntime: Check = ({ hosts, token }) => {
   const found = hosts.filter(({ name, runtime, foreign, isOurs, newcomer }) =>
     foreign.some((other) => {
-      const settings = { ...other.environment, ...parseFlagVariables(other.argv) };
+      const settings = readProcessSettings(other);
       const isPod = getServiceName(other) === undefined;
       const isMember = settings.ETCD_NAME === name && settings.ETCD_INITIAL_CLUSTER_TOKEN === token;
       return isMember && !isOurs && !newcomer && isPod !== runtime.hasAgent;

@@ -17,6 +17,7 @@ import { createInteraction } from '../../../frontends/run.ts';
 import { DECLINED } from '../../../frontends/run-types.ts';
 import type { ControllerState } from '../../../plan/controller-state.ts';
 import { listConsumerKinds } from '../../../profile/consumers.ts';
+import { usesStaticPods } from '../../../profile/kubeadm.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { type LoadedProfile, openProfile } from '../../../profile/store.ts';
 import { canAsk } from '../../../runner/confirm.ts';
@@ -145,9 +146,7 @@ async function openSnapshot<File extends SnapshotContent>(
 }
 
 const keepsKubernetes = (profile: Profile): boolean =>
-  profile.topology === 'stacked' ||
-  profile.runtime === 'static-pod' ||
-  listConsumerKinds(profile).some((kind) => kind === 'kubeadm' || kind === 'k3s');
+  usesStaticPods(profile) || listConsumerKinds(profile).some((kind) => kind === 'kubeadm' || kind === 'k3s');
 
 /** The cluster itself is asked if neither its record nor its token tells: a state folder of before may have no record. */
 async function isOfCluster(
