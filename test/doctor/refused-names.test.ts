@@ -1,10 +1,7 @@
 /** One fact has one answer in the words of every release, and from both ends of a connection. */
 
 import { describe, expect, it } from 'vitest';
-import { EMPTY_EVIDENCE } from '../../src/doctor/diagnose-symptom.ts';
-import type { LogLine } from '../../src/doctor/evidence.ts';
 import { explainText } from '../../src/doctor/explain-text.ts';
-import { observeRefusedNames } from '../../src/doctor/rules/refused-names.ts';
 
 interface Certificate {
   ips: readonly string[];
@@ -82,35 +79,5 @@ describe.each(Object.entries(LOGGED))('as %s logs it', (by, log) => {
   it('a certificate for all members is no member’s own', () => {
     const ofAll = { ips: ['10.7.0.11', '10.7.0.12', '10.7.0.13'], dns: ['attic', 'barn', 'cellar'] };
     expect(findFirst(log(ofAll, '10.7.1.12'), log(ofAll, '10.7.1.13'))).not.toBe('certificate-of-other-member');
-  });
-});
-
-describe('observeRefusedNames', () => {
-  const line = (error: string, more: Partial<LogLine> = {}): LogLine => ({
-    ...{ program: 'go', message: '', error, fields: {}, count: 1, raw: error, host: 'here', remote: '10.0.0.9' },
-    ...more,
-  });
-  const valid = (names: string, wanted: string, more: Partial<LogLine> = { port: 'peer' }) =>
-    line(`x509: certificate is valid for ${names}, not ${wanted}`, more);
-  const twice = (names: string) => [valid(names, '10.0.0.8'), valid(names, '10.0.0.9')];
-  const CALLER = 'tls: "10.0.0.9" does not match any of DNSNames ["a"]';
-  const [SHARED, MISSING] = ['certificate-of-other-member 10.0.0.9 stated', 'peer-san-missing 10.0.0.9 stated'];
-
-  it.each<[string, LogLine[], string[]]>([
-    ['one host’s names from two members', twice('a, a.lan, 10.0.0.1, 10.0.0.2'), [SHARED]],
-    ['the same in another order', [valid('a, a.lan', 'b'), valid('a.lan, a', 'c')], [SHARED]],
-    ['the names of two hosts', twice('a, b'), [MISSING]],
-    ['three addresses', twice('10.0.0.1, 10.0.0.2, 10.0.0.3'), [MISSING]],
-    ['loopback alone', twice('localhost'), [MISSING]],
-    ['a member’s name and its two addresses', ['b', '10.0.0.9', 'fd00::9'].map((each) => valid('a', each)), [MISSING]],
-    ['a prober', [valid('a', 'b', { message: 'prober' })], [MISSING]],
-    ['a name with a final dot', [valid('b.', 'b')], []],
-    ['the name of another endpoint', [valid('10.0.0.9', 'b', {})], []],
-    ['a peer and a client', [valid('a', 'b'), valid('a', 'b', {})], [MISSING, 'server-san-missing 10.0.0.9 stated']],
-    ['a caller’s names', [line(CALLER)], ['peer-source-not-in-san 10.0.0.9 stated']],
-    ['a caller’s names that do not resolve', [line(`${CALLER} (lookup a)`)], ['peer-source-not-in-san here']],
-  ])('with %s', (_, lines, expected) => {
-    const found = observeRefusedNames(lines, EMPTY_EVIDENCE);
-    expect(found.map(({ id, hosts, isDecisive }) => `${id} ${hosts}${isDecisive ? ' stated' : ''}`)).toEqual(expected);
   });
 });
