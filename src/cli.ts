@@ -4,7 +4,7 @@
  */
 import { userInfo } from 'node:os';
 import { isSea } from 'node:sea';
-import { speakLanguage } from './base/choose-language.ts';
+import { loadUserLanguage } from './base/choose-language.ts';
 import { clean } from './base/clean.ts';
 import { asWizardError, EXIT } from './base/errors.ts';
 import { setCommandNames, setExecutable } from './base/program-name.ts';
@@ -48,7 +48,7 @@ export async function main(): Promise<void> {
   // On Windows no shell does it.
   const argv = process.argv.slice(2).map((word) => (isWindows() ? expandHome(word) : word));
   if (isSea()) setExecutable(process.argv0);
-  await speakLanguage({ argv, environment, isUnicodeTerminal: stdout.isTTY && hasUnicode });
+  await loadUserLanguage({ argv, environment, isUnicodeTerminal: stdout.isTTY && hasUnicode });
   const code = await runCommandLine({ argv, environment, stdin, stdout, stderr, signal: interruption.signal });
   await waitForDrain(stdout);
   // Output that could not be written (a full disk behind `>`) is a failure.

@@ -8,7 +8,7 @@ const CATALOGUES: Record<Exclude<Language, 'en'>, () => Promise<{ default: Catal
   zh: () => import('../../languages/zh.po'),
 };
 
-interface Surroundings {
+interface LanguageSources {
   argv: readonly string[];
   environment: NodeJS.ProcessEnv;
   /** False for a pipe or a file, and for a terminal that shows ASCII only. */
@@ -18,7 +18,7 @@ interface Surroundings {
 const isLanguage = (name: string | undefined): name is Language => name !== undefined && Object.hasOwn(LANGUAGES, name);
 
 /** `--lang`, otherwise the locale's language. Scripts read pipes and `--json`, so these stay English. */
-export function chooseLanguage({ argv, environment, isUnicodeTerminal }: Surroundings): Language {
+export function chooseLanguage({ argv, environment, isUnicodeTerminal }: LanguageSources): Language {
   if (argv.includes('--json')) return 'en';
   const index = argv.findIndex((argument) => /^--lang(?:=|$)/.test(argument));
   if (index >= 0) {
@@ -40,7 +40,7 @@ export const loadCatalogue = async (language: Language): Promise<Catalogue | und
   language === 'en' ? undefined : (await CATALOGUES[language]()).default;
 
 /** Must run before any module with translated texts is loaded. */
-export async function speakLanguage(surroundings: Surroundings): Promise<void> {
-  const language = chooseLanguage(surroundings);
+export async function loadUserLanguage(sources: LanguageSources): Promise<void> {
+  const language = chooseLanguage(sources);
   if (language !== 'en') setLanguage(language, await loadCatalogue(language));
 }

@@ -23,7 +23,7 @@ export function setLanguage(chosen: Language, translations?: Catalogue): void {
 }
 
 /** Renders texts in a language other than the user's, such as texts stored on a host. */
-export function speakMeanwhile<T>(chosen: Language, translations: Catalogue | undefined, render: () => T): T {
+export function withLanguage<T>(chosen: Language, translations: Catalogue | undefined, render: () => T): T {
   const before = [language, catalogue] as const;
   setLanguage(chosen, translations);
   try {

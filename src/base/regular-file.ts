@@ -62,7 +62,7 @@ export async function readRegularFile(path: string, maxBytes: number): Promise<R
   } catch (cause) {
     if (cause instanceof UnreadableFileError) throw cause;
     const { code = '', message } = cause as NodeJS.ErrnoException;
-    const [hindrance, words] = BY_CODE[code] ?? ['failed' as const, `${message}.`];
-    throw new UnreadableFileError(hindrance, words, cause);
+    const [hindrance, reason] = BY_CODE[code] ?? ['failed' as const, `${message}.`];
+    throw new UnreadableFileError(hindrance, reason, cause);
   }
 }

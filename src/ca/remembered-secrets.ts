@@ -8,15 +8,15 @@ export class RememberedSecrets {
   readonly #kept = new Map<string, string>();
 
   /** Repeats earlier answers unless they were refused or a new secret is chosen, and prompts for all others. */
-  wrap(person: Interaction): Interaction {
+  wrap(interaction: Interaction): Interaction {
     return {
-      ...person,
+      ...interaction,
       secret: async (question) => {
-        if (!KEPT.includes(question.kind)) return person.secret(question);
+        if (!KEPT.includes(question.kind)) return interaction.secret(question);
         const known = this.#kept.get(question.id);
         if (known !== undefined && !question.retry && !question.isNew) return known;
         this.#kept.delete(question.id);
-        const answer = await person.secret(question);
+        const answer = await interaction.secret(question);
         if (answer !== undefined) this.#kept.set(question.id, answer);
         return answer;
       },

@@ -3,7 +3,7 @@
 import type { HostFacts } from '../base/facts.ts';
 import type { EffectiveSetting } from '../etcd/effective-settings.ts';
 import type { Sample } from '../health/types.ts';
-import type { Directive, RunningProxy, ServiceManager } from '../hosts/discovery/types.ts';
+import type { Directive, EtcdService, RunningProxy } from '../hosts/discovery/types.ts';
 import type { Crl } from '../pki/crl.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Change } from './changes/compare.ts';
@@ -15,7 +15,7 @@ import type { Printed } from './printed/types.ts';
 export type EvidenceSource = 'profile' | 'endpoints' | 'lines';
 
 /** A pasted text may be about what no host is asked for. `command`: a user types it. `etcd-manager`: the one of kops. */
-export type ManagerKind = ServiceManager['kind'] | PastedKind;
+export type ManagerKind = EtcdService['kind'] | PastedKind;
 type PastedKind = 'pod' | 'k0s' | 'rke' | 'talos' | 'snap' | 'etcd-manager' | 'windows' | 'command';
 
 /** What starts etcd on a host. */

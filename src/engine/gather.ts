@@ -146,11 +146,11 @@ export async function observeMembers(
 async function observeAfterElection(
   target: ClusterTarget & { signal: AbortSignal },
 ): Promise<ObservedCluster | undefined> {
-  const [{ observeCluster }, { lookPastElection }] = await Promise.all([
+  const [{ observeCluster }, { pollPastElection }] = await Promise.all([
     import('../health/wait.ts'),
     import('../health/election.ts'),
   ]);
-  return lookPastElection(
+  return pollPastElection(
     () => observeCluster(target),
     (observed) => observed?.serving.length === 0,
     target.signal,
@@ -163,7 +163,7 @@ async function dialAll(
   signal: AbortSignal,
 ): Promise<DialFact[]> {
   if (members.length === 0) return [];
-  const { dialMatrix } = await import('../health/reach.ts');
+  const { dialMatrix } = await import('../health/connectivity.ts');
   return dialMatrix(new Map(transports), members, { controller: true, timeoutMs: DIAL_MS, signal });
 }
 

@@ -2,7 +2,7 @@
 
 import { loadCatalogue } from '../base/choose-language.ts';
 import type { HostFacts } from '../base/facts.ts';
-import { speakMeanwhile, t } from '../base/language.ts';
+import { t, withLanguage } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import type { HostTimerFiles } from '../etcd/host-timers.ts';
 import { NOTIFY } from '../etcd/host-timers.ts';
@@ -14,7 +14,7 @@ import type { AlertKind } from '../hosts/scripts/watch-judge.ts';
 import { WATCH_FILE } from '../plan/host-notify.ts';
 import { renderStarter } from '../plan/host-timers.ts';
 import type { NotifySettings } from '../profile/notify-schema.ts';
-import { describeWay } from '../profile/notify-services.ts';
+import { toNotifyVariables } from '../profile/notify-services.ts';
 import type { Profile } from '../profile/schema.ts';
 import { getLayout, listDataFolders } from '../runtimes/layout.ts';
 
@@ -27,7 +27,7 @@ export async function renderHostNotices(
   facts: readonly Facts[],
 ): Promise<Record<string, HostTimerFiles>> {
   const catalogue = await loadCatalogue(notify.language);
-  const texts = speakMeanwhile(notify.language, catalogue, () => renderTexts(profile.name));
+  const texts = withLanguage(notify.language, catalogue, () => renderTexts(profile.name));
   return Object.fromEntries(facts.map((each) => [each.host, renderFiles(profile, notify, texts, each)]));
 }
 
@@ -109,7 +109,7 @@ function renderFiles(
     log: layout.openrc?.logFile ?? '',
     ca: layout.trust.client,
     ...layout.certificates.client,
-    ...describeWay(notify),
+    ...toNotifyVariables(notify),
     ...texts,
     faults: FAULTS,
   };

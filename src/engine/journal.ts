@@ -2,7 +2,7 @@
 
 import { quote } from '../base/quote.ts';
 import type { OperationKind, UnfinishedOperation } from '../plan/controller-state.ts';
-import { concernsSame } from '../state/operations.ts';
+import { hasSameSubject } from '../state/operations.ts';
 import type { ConvergeOptions, Operation } from './options.ts';
 
 type Run = Pick<ConvergeOptions, 'operation' | 'state' | 'now' | 'profileName' | 'takeOver' | 'embedded'>;
@@ -42,7 +42,7 @@ export function isFinishedBy(operation: Operation, entry: UnfinishedOperation): 
   return (
     newToken !== undefined ||
     (isReplay && FINISHED_BY_REPLAY.includes(entry.kind)) ||
-    (operation.journal !== undefined && concernsSame(entry, getEntry(operation)))
+    (operation.journal !== undefined && hasSameSubject(entry, getEntry(operation)))
   );
 }
 

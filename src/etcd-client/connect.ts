@@ -13,8 +13,8 @@ import { DialError } from '../hosts/transport.ts';
 import { stripBrackets } from '../pki/hostname.ts';
 import { toPem } from '../pki/pem.ts';
 import type { TlsCredentials } from '../pki/types.ts';
-import { credentialsFailure, EndpointError, tcpFailure, tlsFailure, verdictFailure } from './failure.ts';
-import { checkIdentity } from './identity.ts';
+import { createCredentialsError, createTcpError, createTlsError, createVerifyError, EndpointError } from './failure.ts';
+import { checkHostname } from './identity.ts';
 
 /** Opens a connection from elsewhere, such as a direct-tcpip channel of a host's SSH connection. @throws DialError */
 export type Dial = () => Promise<Duplex>;
@@ -29,14 +29,14 @@ export interface Timeouts {
 }
 export const TIMEOUTS: Timeouts = { connect: 3000, tls: 3000, request: 3000 };
 
-export interface Address {
+export interface EndpointAddress {
   host: string;
   port: number;
   secure: boolean;
 }
 
 /** @throws EndpointError for a URL that is no http(s) URL with a host */
-export function parseAddress(url: string): Address {
+export function parseAddress(url: string): EndpointAddress {
   const parsed = URL.parse(url);
   if (parsed === null || parsed.hostname === '' || !/^https?:$/.test(parsed.protocol)) {
     throw new EndpointError(
@@ -50,11 +50,11 @@ export function parseAddress(url: string): Address {
 }
 
 /** @throws EndpointError `credentials` */
-export function secureContextOf({ caPem, certPem, keyPem }: Partial<TlsCredentials>): SecureContext {
+export function getSecureContext({ caPem, certPem, keyPem }: Partial<TlsCredentials>): SecureContext {
   try {
     return createContext(JSON.stringify({ ca: caPem, cert: certPem, key: keyPem }));
   } catch (error) {
-    throw credentialsFailure(error);
+    throw createCredentialsError(error);
   }
 }
 
@@ -65,7 +65,7 @@ const createContext = keepResults(8, (files: string) =>
 );
 
 /** @throws EndpointError with stage dns or tcp */
-export async function openTcp({ host, port }: Address, { connect }: Timeouts, dial?: Dial): Promise<Duplex> {
+export async function openTcp({ host, port }: EndpointAddress, { connect }: Timeouts, dial?: Dial): Promise<Duplex> {
   try {
     if (dial === undefined) return await dialDirectly(host, port, { timeoutMs: connect });
     const opening = dial();
@@ -74,7 +74,7 @@ export async function openTcp({ host, port }: Address, { connect }: Timeouts, di
       throw error.name === 'TimeoutError' ? new DialError('timeout', t`no answer`, 'ETIMEDOUT') : error;
     });
   } catch (error) {
-    throw tcpFailure(error, host, port);
+    throw createTcpError(error, host, port);
   }
 }
 
@@ -96,7 +96,7 @@ export interface Secured {
  */
 export function openTls(
   raw: Duplex,
-  address: Address,
+  address: EndpointAddress,
   context: SecureContext,
   options: {
     clientCertificate: boolean;
@@ -124,7 +124,7 @@ export function openTls(
       reject(error);
     };
     const failed = (error: unknown) =>
-      fail(tlsFailure(error, { host, clientCertificate: options.clientCertificate, finished: false }));
+      fail(createTlsError(error, { host, clientCertificate: options.clientCertificate, finished: false }));
     const closed = () => failed({ code: 'ECONNRESET' });
     const timer = setTimeout(() => failed({ code: 'ETIMEDOUT' }), options.timeoutMs);
     socket.once('error', failed);
@@ -138,7 +138,7 @@ export function openTls(
       socket.on('error', (error) => {
         secured.ending ??= error;
       });
-      options.chain.splice(0, options.chain.length, ...chainOf(socket));
+      options.chain.splice(0, options.chain.length, ...readChain(socket));
       const refusal = verifyServer(socket, options.chain, host);
       if (refusal && options.tolerant) secured.refusal = refusal;
       if (refusal && !options.tolerant) fail(refusal);
@@ -149,16 +149,16 @@ export function openTls(
 
 function verifyServer(socket: TLSSocket, chain: readonly string[], host: string): EndpointError | undefined {
   const leaf = chain[0];
-  if (leaf === undefined) return verdictFailure('NO_CERTIFICATE');
+  if (leaf === undefined) return createVerifyError('NO_CERTIFICATE');
   // Typed as an Error, but Node stores the code.
   if (!socket.authorized)
-    return verdictFailure(
+    return createVerifyError(
       String(getErrorCode(socket.authorizationError) || socket.authorizationError || 'UNSPECIFIED'),
     );
-  return checkIdentity(new X509Certificate(leaf), host);
+  return checkHostname(new X509Certificate(leaf), host);
 }
 
-function chainOf(socket: TLSSocket): string[] {
+function readChain(socket: TLSSocket): string[] {
   const seen = new Set<string>();
   const chain: string[] = [];
   let certificate = socket.getPeerCertificate(true);
@@ -172,17 +172,17 @@ function chainOf(socket: TLSSocket): string[] {
 
 /** Detects the protocol of a port that does not match its URL's scheme, on a separate connection. */
 export async function guessProtocol(
-  address: Address,
+  address: EndpointAddress,
   timeouts: Timeouts,
   dial?: Dial,
 ): Promise<'http' | 'tls' | 'unknown'> {
   const raw = await openTcp(address, timeouts, dial).catch(() => undefined);
   if (raw === undefined) return 'unknown';
   // A TLS server answers plain text with an alert, with Go's status 400 "Client sent an HTTP request to an HTTPS server", or not at all.
-  const { said } = await firstBytes(raw, buildRequest(address.host), timeouts.tls);
-  if (said[0] === 0x15 || said.includes('HTTPS server')) return 'tls';
-  if (said.subarray(0, 5).toString('latin1') === 'HTTP/') return 'http';
-  if (said.length > 0 || address.secure) return 'unknown';
+  const { received } = await readFirstBytes(raw, buildRequest(address.host), timeouts.tls);
+  if (received[0] === 0x15 || received.includes('HTTPS server')) return 'tls';
+  if (received.subarray(0, 5).toString('latin1') === 'HTTP/') return 'http';
+  if (received.length > 0 || address.secure) return 'unknown';
   const again = await openTcp(address, timeouts, dial).catch(() => undefined);
   if (again === undefined) return 'unknown';
   try {
@@ -205,7 +205,7 @@ export async function guessProtocol(
  * @throws EndpointError
  */
 export async function requireAnswer(
-  address: Address,
+  address: EndpointAddress,
   credentials: TlsCredentials,
   timeouts: Timeouts,
   dial?: Dial,
@@ -215,13 +215,13 @@ export async function requireAnswer(
   for (let isRepeated = false; ; isRepeated = true) {
     const raw = await openTcp(address, timeouts, dial);
     const options = { clientCertificate, timeoutMs: timeouts.tls, chain: [] };
-    const secured = await openTls(raw, address, secureContextOf(credentials), options);
-    const { said, ended } = await firstBytes(secured.socket, buildRequest(host), timeouts.request, 1);
-    if (said.length > 0) return;
+    const secured = await openTls(raw, address, getSecureContext(credentials), options);
+    const { received, ended } = await readFirstBytes(secured.socket, buildRequest(host), timeouts.request, 1);
+    if (received.length > 0) return;
     const error = secured.ending ?? { code: ended === 'silent' ? 'ETIMEDOUT' : 'ECONNRESET' };
     // A reset may have swallowed the alert that says why.
     if (isRepeated || getErrorCode(error) !== 'ECONNRESET')
-      throw tlsFailure(error, { host, clientCertificate, finished: true });
+      throw createTlsError(error, { host, clientCertificate, finished: true });
   }
 }
 
@@ -230,29 +230,29 @@ const buildRequest = (host: string): string => `GET /version HTTP/1.0\r\nHost: $
 const FIRST_WORDS_MS = 150;
 
 /** The start of the response to `request`, up to about `wanted` bytes; closes the connection. */
-export function firstBytes(
+export function readFirstBytes(
   raw: Duplex,
   request: string,
   timeoutMs: number,
   wanted = 512,
-): Promise<{ said: Buffer; ended: 'enough' | 'closed' | 'silent' }> {
+): Promise<{ received: Buffer; ended: 'enough' | 'closed' | 'silent' }> {
   return new Promise((resolve) => {
-    let said = Buffer.alloc(0);
+    let received = Buffer.alloc(0);
     const done = (ended: 'enough' | 'closed' | 'silent') => {
       clearTimeout(timer);
       raw.destroy();
-      resolve({ said, ended });
+      resolve({ received, ended });
     };
     const closed = () => done('closed');
     let timer = setTimeout(() => done('silent'), timeoutMs);
     raw.on('data', (chunk: Buffer) => {
       // Some servers keep the connection open: the rest of the first response arrives at once.
-      if (said.length === 0) {
+      if (received.length === 0) {
         clearTimeout(timer);
         timer = setTimeout(() => done('enough'), FIRST_WORDS_MS);
       }
-      said = Buffer.concat([said, chunk]);
-      if (said.length >= wanted) done('enough');
+      received = Buffer.concat([received, chunk]);
+      if (received.length >= wanted) done('enough');
     });
     raw.once('error', closed);
     raw.once('close', closed);

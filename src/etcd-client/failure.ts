@@ -70,10 +70,10 @@ export function ignoreEndpointError(thrown: unknown): undefined {
   if (!(thrown instanceof EndpointError)) throw thrown;
 }
 
-const messageOf = (error: unknown): string =>
+const getFirstLine = (error: unknown): string =>
   (error instanceof Error ? error.message : String(error)).split('\n')[0] ?? '';
 
-export function tcpFailure(error: unknown, host: string, port: number): EndpointError {
+export function createTcpError(error: unknown, host: string, port: number): EndpointError {
   const { reason, code, message } = toDialError(error);
   const where = t`${host} port ${port}`;
   const explanations: Record<DialError['reason'], string> = {
@@ -95,7 +95,7 @@ export function tcpFailure(error: unknown, host: string, port: number): Endpoint
 }
 
 /** Files of our own that cannot make a TLS context; nothing reached the server. */
-export function credentialsFailure(error: unknown): EndpointError {
+export function createCredentialsError(error: unknown): EndpointError {
   const code = getErrorCode(error);
   const why =
     code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'
@@ -104,7 +104,7 @@ export function credentialsFailure(error: unknown): EndpointError {
         ? t`the client key is encrypted; etcd’s clients want it without a passphrase`
         : /NO_START_LINE|UNSUPPORTED|BAD_END_LINE|BAD_BASE64/.test(code)
           ? t`the CA file, the client certificate or its key is not PEM`
-          : t`the CA, the client certificate or its key cannot be used: ${messageOf(error)}`;
+          : t`the CA, the client certificate or its key cannot be used: ${getFirstLine(error)}`;
   return new EndpointError('tls', 'credentials', why, code || undefined, error);
 }
 
@@ -129,7 +129,7 @@ const HANDSHAKE_ALERTS: Record<string, string> = {
 const WANTED = t`the server wants a client certificate and none was given`;
 
 /** A handshake that failed, an alert after it (TLS 1.3), or a close where an answer was due. */
-export function tlsFailure(
+export function createTlsError(
   error: unknown,
   context: { host: string; clientCertificate: boolean; finished: boolean },
 ): EndpointError {
@@ -163,7 +163,7 @@ export function tlsFailure(
         )
       : make('closed', t`the server closed the connection during the handshake`);
   }
-  return make('handshake', t`the TLS handshake failed: ${messageOf(error)}`);
+  return make('handshake', t`the TLS handshake failed: ${getFirstLine(error)}`);
 }
 
 /** OpenSSL's verdicts on the server's chain (X509_verify_cert_error_string), as Node names them. */
@@ -184,7 +184,7 @@ const VERDICTS: Record<string, string> = {
 };
 
 /** Our refusal of the server's certificate. */
-export function verdictFailure(verdict: string): EndpointError {
+export function createVerifyError(verdict: string): EndpointError {
   return new EndpointError(
     'tls',
     'server-certificate',
@@ -194,7 +194,7 @@ export function verdictFailure(verdict: string): EndpointError {
 }
 
 /** A request on a finished connection. */
-export function httpFailure(error: unknown, host: string): EndpointError {
+export function createHttpError(error: unknown, host: string): EndpointError {
   const code = getErrorCode(error);
   const make = (kind: FailureKind, message: string) =>
     new EndpointError('http', kind, message, code || undefined, error);
@@ -213,7 +213,7 @@ const DENIED = [7, 16];
 /** Invalid argument, failed precondition: etcd also uses them for a client without a user. */
 const MAYBE_DENIED = [3, 9];
 
-export function etcdFailure(code: number, message: string): EndpointError {
+export function createEtcdError(code: number, message: string): EndpointError {
   const text = cleanLine(message).replace(/^etcdserver: /, '');
   return DENIED.includes(code) || (MAYBE_DENIED.includes(code) && /user name|auth/.test(text))
     ? new EndpointError('etcd', 'denied', t`etcd’s own users and roles are on and deny this: ${text}`, String(code))

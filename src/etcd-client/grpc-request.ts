@@ -2,7 +2,7 @@
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import type { Secured } from './connect.ts';
-import { etcdFailure } from './failure.ts';
+import { createEtcdError } from './failure.ts';
 
 /** Far above any response to the calls used here, unless a value is read. */
 const MAX_BODY_BYTES = 1 << 20;
@@ -66,7 +66,7 @@ function sendRequest(
 function readEnd({ rstCode }: ClientHttp2Stream, headers: Headers): unknown {
   const status = headers['grpc-status'];
   if (status === '0') return undefined;
-  if (status !== undefined) return etcdFailure(Number(status), decodePercent(String(headers['grpc-message'])));
+  if (status !== undefined) return createEtcdError(Number(status), decodePercent(String(headers['grpc-message'])));
   if (':status' in headers) return { code: rstCode === 0 ? 'ERR_NOT_GRPC' : 'ERR_CUT_OFF' };
   return { code: 'ECONNRESET' };
 }

@@ -5,18 +5,18 @@ import { getErrorCode } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import type { TlsCredentials } from '../pki/types.ts';
 import {
-  type Address,
   type Dial,
+  type EndpointAddress,
+  getSecureContext,
   guessProtocol,
   openTcp,
   openTls,
   parseAddress,
   requireAnswer,
-  secureContextOf,
   TIMEOUTS,
   type Timeouts,
 } from './connect.ts';
-import { EndpointError, httpFailure, type TlsState, tlsFailure } from './failure.ts';
+import { createHttpError, createTlsError, EndpointError, type TlsState } from './failure.ts';
 import {
   type Connection,
   type ExchangeLimits,
@@ -26,7 +26,7 @@ import {
   startSession,
 } from './grpc-request.ts';
 
-export interface EndpointOptions {
+export interface GrpcClientOptions {
   /** Absent: from this machine. */
   dial?: Dial | undefined;
   timeouts?: Partial<Timeouts> | undefined;
@@ -36,7 +36,7 @@ export class GrpcConnection {
   readonly url: string;
   /** PEM of the server's most recent certificates, leaf first, even if they were rejected. */
   readonly chain: string[] = [];
-  readonly #address: Address;
+  readonly #address: EndpointAddress;
   readonly #credentials: TlsCredentials;
   readonly #dial: Dial | undefined;
   readonly #timeouts: Timeouts;
@@ -46,7 +46,7 @@ export class GrpcConnection {
   #isClosed = false;
 
   /** @throws EndpointError unless it is an http(s) URL */
-  constructor(url: string, credentials: TlsCredentials, { dial, timeouts }: EndpointOptions = {}) {
+  constructor(url: string, credentials: TlsCredentials, { dial, timeouts }: GrpcClientOptions = {}) {
     this.url = url;
     this.#address = parseAddress(url);
     this.#credentials = credentials;
@@ -85,7 +85,7 @@ export class GrpcConnection {
   protected async call(path: string, message: Buffer, limits: Partial<ExchangeLimits> = {}): Promise<Buffer> {
     for (let isRepeated = false; ; isRepeated = true) {
       // A connection opened now would never be closed.
-      if (this.#isClosed) throw httpFailure({ code: 'ECONNRESET' }, this.#address.host);
+      if (this.#isClosed) throw createHttpError({ code: 'ECONNRESET' }, this.#address.host);
       this.#opening = this.#connect(this.#opening);
       const connection = await this.#opening;
       const mayRepeat = !isRepeated && !limits.isSentOnce && (this.#address.secure || connection.hasAnswered);
@@ -116,21 +116,21 @@ export class GrpcConnection {
     try {
       yield* receiveMessages(connection, new URL(path, this.url), message, limits);
     } catch (error) {
-      throw error instanceof EndpointError ? error : httpFailure(error, this.host);
+      throw error instanceof EndpointError ? error : createHttpError(error, this.host);
     }
   }
 
   async #explain(error: unknown, cause: unknown, { hasAnswered }: Connection): Promise<EndpointError> {
     const { host, secure } = this.#address;
-    const failure = httpFailure(error, host);
+    const failure = createHttpError(error, host);
     if (hasAnswered || failure.kind === 'silent') return failure;
     if (!secure) return this.#explainProtocol(failure);
     if (failure.kind !== 'closed') return failure;
     const clientCertificate = this.#credentials.certPem !== undefined;
-    if (!isClosing(cause)) return tlsFailure(cause, { host, clientCertificate, finished: true });
+    if (!isClosing(cause)) return createTlsError(cause, { host, clientCertificate, finished: true });
     // Peer ports accept the certificate but close HTTP/2.
     return requireAnswer(this.#address, this.#credentials, this.#timeouts, this.#dial).then(
-      () => httpFailure({ code: 'ERR_NOT_GRPC' }, host),
+      () => createHttpError({ code: 'ERR_NOT_GRPC' }, host),
       (reason: EndpointError) => reason,
     );
   }
@@ -149,7 +149,7 @@ export class GrpcConnection {
     const raw = await openTcp(this.#address, this.#timeouts, this.#dial);
     if (!secure) return { session: startSession(raw), hasAnswered: false };
     try {
-      this.#context ??= secureContextOf(this.#credentials);
+      this.#context ??= getSecureContext(this.#credentials);
       const secured = await openTls(raw, this.#address, this.#context, {
         clientCertificate: this.#credentials.certPem !== undefined,
         timeoutMs: this.#timeouts.tls,
@@ -160,7 +160,9 @@ export class GrpcConnection {
     } catch (error) {
       raw.destroy();
       const failure =
-        error instanceof EndpointError ? error : tlsFailure(error, { host, clientCertificate: false, finished: false });
+        error instanceof EndpointError
+          ? error
+          : createTlsError(error, { host, clientCertificate: false, finished: false });
       throw failure.kind === 'closed' || failure.kind === 'not-tls' ? await this.#explainProtocol(failure) : failure;
     }
   }

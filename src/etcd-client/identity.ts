@@ -14,22 +14,26 @@ import { EndpointError } from './failure.ts';
  * @param host as in the URL, without brackets
  * @returns undefined when the certificate is for that host
  */
-export function checkIdentity(certificate: X509Certificate, host: string): EndpointError | undefined {
-  const names = alternativeNames(certificate);
+export function checkHostname(certificate: X509Certificate, host: string): EndpointError | undefined {
+  const names = parseAlternativeNames(certificate);
   if (isValidForHost(names, host)) return undefined;
   const all = [...names.dnsNames, ...names.ipAddresses];
   return all.length === 0
-    ? failure(
+    ? createNameError(
         t`the server’s certificate names no host at all (no subject alternative name); etcd and its clients need ${host} in it`,
         'NO_SAN',
       )
-    : failure(t`the server’s certificate is for ${formatSome(all, 6)}, not ${host}`, 'ERR_TLS_CERT_ALTNAME_INVALID');
+    : createNameError(
+        t`the server’s certificate is for ${formatSome(all, 6)}, not ${host}`,
+        'ERR_TLS_CERT_ALTNAME_INVALID',
+      );
 }
 
-const failure = (message: string, code: string) => new EndpointError('tls', 'server-certificate', message, code);
+const createNameError = (message: string, code: string) =>
+  new EndpointError('tls', 'server-certificate', message, code);
 
 /** In Node's notation. Entries in quotes hold control characters or commas and match no host. */
-function alternativeNames(certificate: X509Certificate): Names {
+function parseAlternativeNames(certificate: X509Certificate): Names {
   const entries = (certificate.subjectAltName ?? '').split(', ');
   const of = (kind: string) =>
     entries.flatMap((entry) =>

@@ -55,17 +55,17 @@ const SECRETS: Record<SecretKind, { what: string; flags: string[] }> = {
 
 /** Flags have answered what they can. A prompt that gets here fails with `no-terminal` (exit 64) and names its flag. */
 export const REFUSE_PROMPTS: Interaction = {
-  acceptPlan: () => Promise.reject(missingAnswer(t`The plan has to be agreed to.`, ['--yes'])),
+  acceptPlan: () => Promise.reject(createMissingAnswerError(t`The plan has to be agreed to.`, ['--yes'])),
   typeName: (cluster) =>
     Promise.reject(
-      missingAnswer(t`The name ${cluster} has to be typed.`, [
+      createMissingAnswerError(t`The name ${cluster} has to be typed.`, [
         `--confirm ${cluster}, to take it down`,
         `--over ${cluster}, to replace its data`,
       ]),
     ),
   sendCredentials: ({ address, what, caFile }) =>
     Promise.reject(
-      missingAnswer(
+      createMissingAnswerError(
         t`May ${what} be sent to ${address}?`,
         [t`${formatVaultVariables(address, caFile)} in the environment`],
         t`Only the profile names ${caFile === undefined ? t`this address` : t`this address, or the CA that vouches for it (${caFile})`}; a profile may come from anywhere.`,
@@ -73,7 +73,7 @@ export const REFUSE_PROMPTS: Interaction = {
     ),
   acceptHostKey: ({ host, address, type, fingerprint }) =>
     Promise.reject(
-      missingAnswer(
+      createMissingAnswerError(
         t`The SSH host key of ${host} (${address}) is not known yet.`,
         ['--accept-new-host-keys'],
         t`It shows a key of type ${type}: ${fingerprint}.`,
@@ -88,12 +88,12 @@ export const REFUSE_PROMPTS: Interaction = {
             why,
             next: [t`Correct what the file or the environment holds, then run the same command again.`],
           })
-        : missingAnswer(t`${what} is needed.`, flags, why),
+        : createMissingAnswerError(t`${what} is needed.`, flags, why),
     );
   },
 };
 
-const missingAnswer = (what: string, flags: string[], why?: string): WizardError =>
+const createMissingAnswerError = (what: string, flags: string[], why?: string): WizardError =>
   new WizardError('no-terminal', what, {
     why,
     next: [

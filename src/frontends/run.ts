@@ -86,14 +86,14 @@ export async function createInteraction(
 ): Promise<Interaction> {
   if (io.interactive && !io.flags.json) {
     const { createPlainInteraction } = await import('./plain/interaction.ts');
-    const person = answerFromFlags(io, createPlainInteraction(io));
-    return io.remembered?.wrap(person) ?? person;
+    const interaction = answerFromFlags(io, createPlainInteraction(io));
+    return io.remembered?.wrap(interaction) ?? interaction;
   }
   return answerFromFlags(io, (await import('./headless.ts')).REFUSE_PROMPTS);
 }
 
 /** Flags and files answer first. The user is asked for a secret that was rejected. */
-function answerFromFlags(io: Pick<CommandIo, 'flags' | 'secrets'>, person: Interaction): Interaction {
+function answerFromFlags(io: Pick<CommandIo, 'flags' | 'secrets'>, interaction: Interaction): Interaction {
   const { sudoPassword, sshPassword, caPassphrase } = io.secrets;
   const given: Partial<Record<Parameters<Interaction['secret']>[0]['kind'], string>> = {
     'sudo-password': sudoPassword,
@@ -102,15 +102,15 @@ function answerFromFlags(io: Pick<CommandIo, 'flags' | 'secrets'>, person: Inter
     'ca-passphrase': caPassphrase,
   };
   return {
-    ...(person.readsPlans && !io.flags.yes && { readsPlans: true }),
-    ...(person.groupsHostKeys && { groupsHostKeys: true }),
-    acceptPlan: (plan, changed) => (io.flags.yes ? Promise.resolve(true) : person.acceptPlan(plan, changed)),
-    typeName: (cluster, text) => person.typeName(cluster, text),
-    acceptHostKey: (key) => person.acceptHostKey(key),
-    sendCredentials: (target) => person.sendCredentials(target),
+    ...(interaction.readsPlans && !io.flags.yes && { readsPlans: true }),
+    ...(interaction.groupsHostKeys && { groupsHostKeys: true }),
+    acceptPlan: (plan, changed) => (io.flags.yes ? Promise.resolve(true) : interaction.acceptPlan(plan, changed)),
+    typeName: (cluster, text) => interaction.typeName(cluster, text),
+    acceptHostKey: (key) => interaction.acceptHostKey(key),
+    sendCredentials: (target) => interaction.sendCredentials(target),
     secret: (question) => {
       const known = given[question.kind];
-      return known !== undefined && !question.retry ? Promise.resolve(known) : person.secret(question);
+      return known !== undefined && !question.retry ? Promise.resolve(known) : interaction.secret(question);
     },
   };
 }

@@ -10,14 +10,14 @@ const PAUSE_MS = 600;
 export const isLeaderless = ({ state, mayFail }: ClusterHealth): boolean => state === 'no-quorum' && mayFail >= 0;
 
 /** Polls until an election must have ended. */
-export async function lookPastElection<Seen>(
-  look: () => Promise<Seen>,
-  isElecting: (seen: Seen) => boolean,
+export async function pollPastElection<Result>(
+  poll: () => Promise<Result>,
+  isElecting: (result: Result) => boolean,
   signal?: AbortSignal,
-): Promise<Seen> {
+): Promise<Result> {
   for (let polls = 1; ; polls += 1) {
-    const seen = await look();
-    if (polls === POLLS || !isElecting(seen)) return seen;
+    const result = await poll();
+    if (polls === POLLS || !isElecting(result)) return result;
     await pause(PAUSE_MS, signal);
   }
 }

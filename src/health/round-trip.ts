@@ -5,7 +5,7 @@ import { t } from '../base/language.ts';
 import { EndpointError } from '../etcd-client/failure.ts';
 import { retryChange } from './change.ts';
 import { check, formatEndpointError, recordResult, type VerificationRun } from './verification-run.ts';
-import { firstOf } from './wait.ts';
+import { askFirst } from './wait.ts';
 
 /** Prefix of all keys written here; all are removed again. */
 export const PROOF_PREFIX = 'etcd-wizard/proof/';
@@ -28,7 +28,7 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
   const prefix = `${PROOF_PREFIX}${randomBytes(12).toString('hex')}/`;
   let lease: string;
   try {
-    lease = await retryOnce(() => firstOf(run.links, ({ client }) => client.grantLease(LEASE_SECONDS)));
+    lease = await retryOnce(() => askFirst(run.links, ({ client }) => client.grantLease(LEASE_SECONDS)));
   } catch (thrown) {
     run.problems.push(t`Nothing could be written: ${formatEndpointError(thrown)}.`);
     return;
@@ -58,7 +58,7 @@ export async function writeThroughEach(run: VerificationRun): Promise<void> {
 async function removeKeys(run: VerificationRun, prefix: string, lease: string): Promise<void> {
   try {
     const left = await retryOnce(() =>
-      firstOf(run.links, async ({ client }) => {
+      askFirst(run.links, async ({ client }) => {
         await client.revokeLease(lease);
         return client.count(prefix);
       }),

@@ -64,7 +64,7 @@ function describeCertificate({ host, certificate }: Pick<ExpiryRow, 'host' | 'ce
   return t`certificate of ${formatCertificate(certificate)}`;
 }
 
-const NOTHING_LEARNT: Partial<Record<NonNullable<Sample['failure']>, string>> = {
+const UNKNOWN_REASONS: Partial<Record<NonNullable<Sample['failure']>, string>> = {
   unresolved: t`no way there from here`,
   timeout: t`no way there from here`,
   unreachable: t`no way there from here`,
@@ -80,10 +80,10 @@ export function summarizeStatus(health: ClusterHealth, expiry: Expiry | undefine
   const known = expiry === undefined ? {} : { expiry };
   const remark = findWorstWarning(health);
   const { release } = health;
-  const told = { ...known, ...(remark !== undefined && { remark }), ...(release && { release: release.text }) };
+  const details = { ...known, ...(remark !== undefined && { remark }), ...(release && { release: release.text }) };
   if (health.state === 'unknown') {
     const failure = health.members[0]?.sample.failure;
-    return { state: 'unknown', text: (failure && NOTHING_LEARNT[failure]) ?? t`nothing learnt`, ...told };
+    return { state: 'unknown', text: (failure && UNKNOWN_REASONS[failure]) ?? t`nothing learnt`, ...details };
   }
   const { up, total: of, mayFail } = health;
   // With an expired certificate members only keep their old connections; new ones fail.
@@ -92,7 +92,7 @@ export function summarizeStatus(health: ClusterHealth, expiry: Expiry | undefine
     state: isOver ? 'degraded' : health.state,
     text: health.quorum,
     members: { up, of, mayFail },
-    ...told,
+    ...details,
   };
 }
 

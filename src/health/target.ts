@@ -21,7 +21,7 @@ export interface TargetFlags {
   key?: string;
 }
 
-export interface Target {
+export interface HealthTarget {
   endpoints: Endpoint[];
   credentials: TlsCredentials;
 }
@@ -33,7 +33,7 @@ export interface Target {
 export async function readTarget(
   flags: TargetFlags,
   environment: Readonly<Record<string, string | undefined>>,
-): Promise<Target> {
+): Promise<HealthTarget> {
   const given = {
     endpoints: flags.endpoints ?? environment.ETCDCTL_ENDPOINTS,
     cacert: flags.cacert ?? environment.ETCDCTL_CACERT,

@@ -63,7 +63,7 @@ export const sampleLinks = (links: readonly Link[], signal?: AbortSignal): Promi
   unlessAborted(Promise.all(links.map((link) => link.sample())), signal);
 
 /** The answer of the first member that gives one. @throws the last member's EndpointError */
-export async function firstOf<T>(links: readonly Link[], ask: (link: Link) => Promise<T>): Promise<T> {
+export async function askFirst<T>(links: readonly Link[], ask: (link: Link) => Promise<T>): Promise<T> {
   let last = new EndpointError('etcd', 'etcd', t`no member has a quorum behind it`);
   for (const link of links) {
     try {
@@ -102,7 +102,7 @@ export const observeCluster = (
     );
     try {
       const [list, users] = await Promise.all([
-        firstOf(order, ({ client }) => client.members()),
+        askFirst(order, ({ client }) => client.members()),
         samples.some(({ quorumRead }) => quorumRead) ? findUsers(order) : undefined,
       ]);
       const [storageVersion, ...others] = new Set(samples.map((sample) => sample.storageVersion));
@@ -121,7 +121,7 @@ export const observeCluster = (
 
 /** @returns undefined if authentication is disabled, or this client may not manage users */
 const findUsers = (links: readonly Link[]): Promise<EtcdUsers | undefined> =>
-  firstOf(links, async ({ client }) => ((await client.usesAuth()) ? readUsers(client) : undefined)).catch(
+  askFirst(links, async ({ client }) => ((await client.usesAuth()) ? readUsers(client) : undefined)).catch(
     ignoreEndpointError,
   );
 
@@ -135,7 +135,7 @@ export const askWithQuorum = <T>(target: ClusterTarget, ask: (client: Link['clie
     const isLeader = (index: number) => samples[index]?.memberId === samples[index]?.leaderId;
     const able = links.flatMap((link, index) => (samples[index]?.quorumRead ? [{ link, first: isLeader(index) }] : []));
     const order = able.sort((a, b) => Number(b.first) - Number(a.first)).map(({ link }) => link);
-    return firstOf(order, ({ client }) => ask(client));
+    return askFirst(order, ({ client }) => ask(client));
   });
 
 export interface WaitOptions {
@@ -165,7 +165,7 @@ export async function waitForQuorum(
 ): Promise<ClusterHealth> {
   const began = performance.now();
   const lastSeen = new Map<string, number>();
-  const told = new Map<string, string>();
+  const reported = new Map<string, string>();
   try {
     return await withLinks(target, async (links) => {
       for (let round = 0; ; round++) {
@@ -173,8 +173,8 @@ export async function waitForQuorum(
         const reasons = listWaitReasons(health);
         if (reasons.length === 0) return health;
         for (const { host, reason } of reasons) {
-          if (told.get(host) !== reason) emit({ type: 'waiting', host, reason });
-          told.set(host, reason);
+          if (reported.get(host) !== reason) emit({ type: 'waiting', host, reason });
+          reported.set(host, reason);
         }
         const now = performance.now();
         for (const { name, sample } of health.members)
@@ -206,12 +206,12 @@ export function listWaitReasons(health: ClusterHealth): { host: string; reason: 
     .filter((member) => !member.up && member.sample.failure !== 'silent')
     .map(({ name }) => name);
   return health.members.flatMap((member) => {
-    const reason = reasonOf(member, absent);
+    const reason = getWaitReason(member, absent);
     return reason === undefined ? [] : [{ host: member.name, reason }];
   });
 }
 
-function reasonOf({ name, up, role, sample }: MemberHealth, absent: readonly string[]): string | undefined {
+function getWaitReason({ name, up, role, sample }: MemberHealth, absent: readonly string[]): string | undefined {
   const missing = absent.filter((each) => each !== name);
   const others =
     missing.length === 0

@@ -7,7 +7,7 @@ import { t } from '../base/language.ts';
 import { quoteAll } from '../base/quote.ts';
 import { isPowerShell, quoteForPowerShell } from '../base/system.ts';
 import type { Identity, Ssh2 } from './identities.ts';
-import type { Prompter } from './prompter.ts';
+import type { PromptQueue } from './prompter.ts';
 import { formatEndpoint, formatSshCommand, type SshTarget } from './ssh-target.ts';
 
 const TRIES = 3;
@@ -17,7 +17,7 @@ export type PauseTimeout = <T>(task: () => Promise<T>) => Promise<T>;
 
 export interface LoginSession {
   ssh2: Ssh2;
-  prompter: Prompter;
+  prompter: PromptQueue;
   /** From the environment or a file, so the user is not asked, and all hosts can log in at once. */
   isPasswordPreset: boolean;
 }
@@ -30,7 +30,7 @@ export class Login {
   readonly tried: string[] = [];
   readonly #ssh2: Ssh2;
   readonly #target: SshTarget;
-  readonly #prompter: Prompter;
+  readonly #prompter: PromptQueue;
   readonly #pauseTimeout: PauseTimeout;
   readonly #identities: Identity[];
   /** Labels of all keys. */
@@ -88,7 +88,7 @@ export class Login {
       return {
         type: 'agent',
         username,
-        agent: oneKeyAgent(this.#ssh2, {
+        agent: createOneKeyAgent(this.#ssh2, {
           label: identity.label,
           publicKey: () => this.#pauseTimeout(() => identity.publicKey()),
           sign: async (data, hash) => {
@@ -232,7 +232,7 @@ export class Login {
 }
 
 /** Presents one key as an agent, so that ssh2 offers the public key first and asks for a passphrase only if the host accepts it. */
-function oneKeyAgent(ssh2: Ssh2, identity: Identity): BaseAgent {
+function createOneKeyAgent(ssh2: Ssh2, identity: Identity): BaseAgent {
   class OneKeyAgent extends ssh2.BaseAgent<ParsedKey> {
     override getIdentities(callback: (error?: Error | null, keys?: ParsedKey[]) => void): void {
       identity.publicKey().then(

@@ -18,7 +18,7 @@ interface FileSet {
 
 /** The first target folder. Users other than root unpack the stream in its file system. */
 export function getUnpackFolder(bundle: FileBundle): string {
-  return setsOf(bundle)[0]?.folder ?? bundle.folders[0]?.path ?? bundle.backupFolder ?? '/';
+  return listFileSets(bundle)[0]?.folder ?? bundle.folders[0]?.path ?? bundle.backupFolder ?? '/';
 }
 
 /**
@@ -26,30 +26,30 @@ export function getUnpackFolder(bundle: FileBundle): string {
  *   be a special case on every host
  */
 export async function buildBundleStream(bundle: FileBundle): Promise<Buffer> {
-  const sets = setsOf(bundle);
+  const sets = listFileSets(bundle);
   const lines: string[][] = [];
   const entries: { name: string; content: Buffer }[] = [];
   const copies: { name: string; sha256: string }[] = [];
 
-  if (bundle.backupFolder !== undefined) lines.push(['backup', folderPath(bundle.backupFolder)]);
-  for (const folder of bundle.folders) lines.push(['folder', ...ownership(folder), folderPath(folder.path)]);
+  if (bundle.backupFolder !== undefined) lines.push(['backup', checkPath(bundle.backupFolder)]);
+  for (const folder of bundle.folders) lines.push(['folder', ...formatOwnership(folder), checkPath(folder.path)]);
   sets.forEach(({ folder, files, version }, index) => {
     const staging = `s${index}`;
-    lines.push(['set', staging, version ? 'version' : 'files', folderPath(folder)]);
-    if (version) lines.push(['version', versionName(version.name), ...ownership(version)]);
+    lines.push(['set', staging, version ? 'version' : 'files', checkPath(folder)]);
+    if (version) lines.push(['version', checkVersionName(version.name), ...formatOwnership(version)]);
     let last = '';
     // Files of one mode and owner follow one another: one chown and one chmod for all of them.
-    for (const file of files.toSorted((a, b) => (ownership(a).join() < ownership(b).join() ? -1 : 1))) {
-      const own = ownership(file);
+    for (const file of files.toSorted((a, b) => (formatOwnership(a).join() < formatOwnership(b).join() ? -1 : 1))) {
+      const own = formatOwnership(file);
       if (own.join() !== last) lines.push(['own', ...own]);
       last = own.join();
-      const name = fileName(file.path);
+      const name = checkFileName(file.path);
       lines.push(['file', name]);
       const entry = `${staging}/${name}`;
       if (Buffer.isBuffer(file.content)) entries.push({ name: entry, content: file.content });
       else {
-        assertGood(/^[0-9a-f]{64}$/.test(file.content.sha256), file.content.sha256, t`is no SHA-256 sum`);
-        fileName(file.content.copyOf);
+        assertValid(/^[0-9a-f]{64}$/.test(file.content.sha256), file.content.sha256, t`is no SHA-256 sum`);
+        checkFileName(file.content.copyOf);
         lines.unshift(['copy', entry, file.content.copyOf]);
         copies.push({ name: entry, sha256: file.content.sha256 });
       }
@@ -57,7 +57,7 @@ export async function buildBundleStream(bundle: FileBundle): Promise<Buffer> {
   });
   lines.push(['end']);
   for (const path of bundle.remove ?? []) {
-    fileName(path);
+    checkFileName(path);
     lines.push(['remove', path]);
   }
   if (bundle.after !== undefined) entries.unshift({ name: 'after', content: Buffer.from(bundle.after) });
@@ -67,10 +67,10 @@ export async function buildBundleStream(bundle: FileBundle): Promise<Buffer> {
     .join('');
   // First, so that it reveals a stream that ends early between two entries.
   entries.unshift({ name: 'sums', content: Buffer.from(sums) });
-  return tar(entries);
+  return buildTar(entries);
 }
 
-async function tar(entries: readonly { name: string; content: Buffer }[]): Promise<Buffer> {
+async function buildTar(entries: readonly { name: string; content: Buffer }[]): Promise<Buffer> {
   const stream = pack();
   for (const { name, content } of entries)
     stream.entry({ name, mode: 0o600, uid: 0, gid: 0, mtime: new Date(0) }, content);
@@ -79,46 +79,54 @@ async function tar(entries: readonly { name: string; content: Buffer }[]): Promi
 }
 
 /** Versioned folders first, since other files refer to the certificates in them. */
-function setsOf(bundle: FileBundle): FileSet[] {
+function listFileSets(bundle: FileBundle): FileSet[] {
   const versions = bundle.versioned.map(({ folder, files, version, ...own }) => ({
     folder,
     files,
     version: { name: version, ...own },
   }));
   for (const { folder, files } of versions) {
-    for (const { path } of files) assertGood(posix.dirname(path) === folder, path, t`does not lie in ${folder}`);
+    for (const { path } of files) assertValid(posix.dirname(path) === folder, path, t`does not lie in ${folder}`);
   }
   const byFolder = groupBy(bundle.files, ({ path }) => posix.dirname(path));
   return [...versions, ...[...byFolder].map(([folder, files]) => ({ folder, files }))];
 }
 
-function ownership({ mode, owner = '-', group = '-' }: { mode: number; owner?: string; group?: string }): string[] {
+function formatOwnership({
+  mode,
+  owner = '-',
+  group = '-',
+}: {
+  mode: number;
+  owner?: string;
+  group?: string;
+}): string[] {
   for (const name of [owner, group])
-    assertGood(/^(-|[A-Za-z0-9_][A-Za-z0-9_.-]*\$?)$/.test(name), name, t`is no name of an account`);
+    assertValid(/^(-|[A-Za-z0-9_][A-Za-z0-9_.-]*\$?)$/.test(name), name, t`is no name of an account`);
   // A group that is not given has the owner’s name, as useradd and packages make it; "-" leaves what is there.
   return [formatMode(mode), owner, owner === '-' || group !== '-' ? group : ''].map((field) => field || owner);
 }
 
-function assertGood(isGood: boolean, value: string, problem: string): void {
+function assertValid(isGood: boolean, value: string, problem: string): void {
   if (!isGood) throw new WizardError('bad-input', `${JSON.stringify(value)} ${problem}`);
 }
 
-function folderPath(path: string): string {
+function checkPath(path: string): string {
   const isNormal = path.startsWith('/') && posix.normalize(path) === path && (path === '/' || !path.endsWith('/'));
   const isPrintable = !/[\p{Cc}\\]/u.test(path);
-  assertGood(isNormal && isPrintable, path, t`is not an absolute, normal path that can be used on a host`);
+  assertValid(isNormal && isPrintable, path, t`is not an absolute, normal path that can be used on a host`);
   return path;
 }
 
 /** Plain ASCII of at most 80 characters: longer or other names need tar extensions that busybox does not read. */
-function fileName(path: string): string {
-  const name = posix.basename(folderPath(path));
+function checkFileName(path: string): string {
+  const name = posix.basename(checkPath(path));
   const isGood = /^[\x20-\x7e]{1,80}$/.test(name) && !/^(\.etcd-wizard\..*|\.current|\.versions)$/.test(name);
-  assertGood(isGood, path, t`cannot be a file’s name on a host: at most 80 printable ASCII characters can`);
+  assertValid(isGood, path, t`cannot be a file’s name on a host: at most 80 printable ASCII characters can`);
   return name;
 }
 
-function versionName(name: string): string {
-  assertGood(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name), name, t`cannot be a version’s name`);
+function checkVersionName(name: string): string {
+  assertValid(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/.test(name), name, t`cannot be a version’s name`);
   return name;
 }

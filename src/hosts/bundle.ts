@@ -36,10 +36,15 @@ export async function putBundle(
     label,
   });
   if (code === 0) return { output: stdout.toString() };
-  throw failure(transport.host, stderr.toString(), stdout.toString(), code ?? rest.signal ?? t`no exit status`);
+  throw createBundleError(
+    transport.host,
+    stderr.toString(),
+    stdout.toString(),
+    code ?? rest.signal ?? t`no exit status`,
+  );
 }
 
-function failure(host: string, stderr: string, stdout: string, status: number | string): WizardError {
+function createBundleError(host: string, stderr: string, stdout: string, status: number | string): WizardError {
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
   const tagged = (tag: string) => lines.findLast((line) => line.startsWith(tag))?.slice(tag.length);
   const evidence = lines.filter((line) => !line.startsWith('@')).slice(-10);

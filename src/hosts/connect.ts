@@ -9,7 +9,7 @@ import { wrapClient } from './channel.ts';
 import type { Session } from './connection.ts';
 import { HostKeys } from './host-keys.ts';
 import { Identities } from './identities.ts';
-import { type AcceptedSecrets, Prompter } from './prompter.ts';
+import { type AcceptedSecrets, PromptQueue } from './prompter.ts';
 import { SshTransport } from './ssh.ts';
 import type { ProgramLogin } from './ssh-program.ts';
 import { resolveTarget, type SshTarget, type TargetOptions } from './ssh-target.ts';
@@ -72,7 +72,7 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
   // All hosts share one signal, which is no listener leak.
   if (signal) setMaxListeners(0, signal);
   const { default: ssh2 } = await import('ssh2');
-  const prompter = new Prompter(options.questions, signal, options.accepted);
+  const prompter = new PromptQueue(options.questions, signal, options.accepted);
   const session: Session = {
     ssh2,
     prompter,
@@ -110,7 +110,7 @@ async function createConnector(options: ConnectOptions): Promise<Open> {
     const prompts = {
       areHeldBack: false,
       mustWait: () => {
-        hasSshOnlyKey ??= import('./ssh-program.ts').then(({ hasKeyForSshAlone }) => hasKeyForSshAlone(login));
+        hasSshOnlyKey ??= import('./ssh-program.ts').then(({ needsSshProgram }) => needsSshProgram(login));
         return hasSshOnlyKey;
       },
     };

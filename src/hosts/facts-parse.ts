@@ -86,9 +86,9 @@ export function parseFacts(records: readonly FactRecord[], context: ParseContext
     etcdProcesses: parseEtcdProcesses(records, context.hostNow),
     listeners: parseListeners(records),
     mounts: parseMounts(records),
-    files: filesOf(records, context.questions),
-    dataDirs: dataDirsOf(records, context.questions),
-    services: servicesOf(records, context.questions),
+    files: parseFiles(records, context.questions),
+    dataDirs: parseDataDirs(records, context.questions),
+    services: parseServices(records, context.questions),
     etcdUser: field('etcduser') === 'yes',
     cores: Number(field('cores') ?? 0),
     memoryBytes: Number(field('memory') ?? 0) * 1024,
@@ -104,7 +104,7 @@ function readCloudInit(records: readonly FactRecord[], questions: FactQuestions)
   const path = records.find(({ key }) => key === 'hoststemplate')?.fields[0] ?? '';
   // The wizard writes to this path.
   if (!/^\/etc\/cloud\/templates\/hosts\.[a-z]+\.tmpl$/.test(path)) return undefined;
-  const template = filesOf(records, { ...questions, files: [path], secrets: [], paths: [] })[path];
+  const template = parseFiles(records, { ...questions, files: [path], secrets: [], paths: [] })[path];
   return template && { template, inDns: groupAnswers(records, 'indns', questions.names) };
 }
 
@@ -163,7 +163,7 @@ function readStat(records: readonly FactRecord[], path: string) {
       };
 }
 
-function filesOf(records: readonly FactRecord[], { files, secrets, paths = [] }: FactQuestions): HostFacts['files'] {
+function parseFiles(records: readonly FactRecord[], { files, secrets, paths = [] }: FactQuestions): HostFacts['files'] {
   const sums = new Map(
     listLines(records, 'sum').flatMap((line) => {
       const [, sum = '', path = ''] = /^([0-9a-f]{64}) [ *](.*)$/.exec(line) ?? [];
@@ -195,7 +195,7 @@ function filesOf(records: readonly FactRecord[], { files, secrets, paths = [] }:
   return facts;
 }
 
-const dataDirsOf = (records: readonly FactRecord[], { dataDirs }: FactQuestions): HostFacts['dataDirs'] =>
+const parseDataDirs = (records: readonly FactRecord[], { dataDirs }: FactQuestions): HostFacts['dataDirs'] =>
   Object.fromEntries(
     dataDirs.map((path): [string, DataDirFact] => {
       const { mode, owner, group } = readStat(records, path) ?? {};
@@ -229,7 +229,7 @@ const OPENRC_STATES: Record<string, string> = {
   crashed: 'failed',
 };
 
-function servicesOf(records: readonly FactRecord[], { services }: FactQuestions): HostFacts['services'] {
+function parseServices(records: readonly FactRecord[], { services }: FactQuestions): HostFacts['services'] {
   const units = parseUnitProperties(records);
   return Object.fromEntries(
     services.map((name, index): [string, ServiceFact] => {

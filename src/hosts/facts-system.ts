@@ -99,7 +99,7 @@ export function parseMounts(records: readonly FactRecord[]): Mount[] {
     });
 }
 
-export interface TextFile {
+export interface SettingsFile {
   path: string;
   text: string;
   /** Process or container that the path belongs to; '' for the host. */
@@ -108,7 +108,7 @@ export interface TextFile {
 }
 
 /** Settings files of etcd and of what starts it. */
-export const parseTexts = (records: readonly FactRecord[]): TextFile[] =>
+export const parseTexts = (records: readonly FactRecord[]): SettingsFile[] =>
   records
     .filter(({ key }) => key === 'text')
     .map(({ fields: [path = '', inside = '', modified], data }) => ({
@@ -229,13 +229,13 @@ function parseApkPackage(records: readonly FactRecord[]): Omit<HostFacts['packag
     );
   const present = find('apkinstalled', /^(etcd|etcd-utl)-(\d\S*) /);
   const changes = find('apkavailable', /^\(\d+\/\d+\) \w+ (\S+) \((?:\S+ -> )?(\S+)\)$/);
-  const said = listLines(records, 'apkavailable');
+  const output = listLines(records, 'apkavailable');
   const installed = present.get('etcd');
   // A simulation that succeeds without this package leaves it as it is.
-  const candidate = changes.get('etcd') ?? (said.some((line) => line.startsWith('OK')) ? installed : undefined);
+  const candidate = changes.get('etcd') ?? (output.some((line) => line.startsWith('OK')) ? installed : undefined);
   const hasLists = records.some(({ key }) => key === 'lists');
   if (installed === undefined && candidate === undefined)
-    return hasLists && said.some((line) => /\betcd \(no such package\)/.test(line)) ? { none: true } : {};
+    return hasLists && output.some((line) => /\betcd \(no such package\)/.test(line)) ? { none: true } : {};
   return {
     name: 'etcd',
     ...(installed && { installed }),

@@ -114,10 +114,10 @@ function encodeQuestions(questions: FactQuestions): Buffer {
   const all = { ...questions, files: files.filter((path) => !secrets.includes(path)) };
   const lines = Object.entries(all).flatMap(([kind, asked]: [string, boolean | string[]]) => {
     const values = Array.isArray(asked) ? [...new Set(asked)] : asked ? ['yes'] : [];
-    const good = PATH_QUESTIONS.includes(kind) ? /^\/[^\p{Cc}\\]*$/u : /^[A-Za-z0-9_:][A-Za-z0-9_.@:-]*$/;
-    const bad = values.find((value) => !good.test(value));
-    if (bad !== undefined)
-      throw new WizardError('bad-input', t`${JSON.stringify(bad)} cannot be asked about (${kind})`);
+    const pattern = PATH_QUESTIONS.includes(kind) ? /^\/[^\p{Cc}\\]*$/u : /^[A-Za-z0-9_:][A-Za-z0-9_.@:-]*$/;
+    const invalid = values.find((value) => !pattern.test(value));
+    if (invalid !== undefined)
+      throw new WizardError('bad-input', t`${JSON.stringify(invalid)} cannot be asked about (${kind})`);
     return values.map((value) => `${kind}\t${value}\n`);
   });
   return Buffer.from(`${lines.join('')}end\t\n`);

@@ -17,13 +17,13 @@ import {
   readKeyType,
   verifyHostKey,
 } from './known-hosts.ts';
-import type { Prompter } from './prompter.ts';
+import type { PromptQueue } from './prompter.ts';
 import { listsKey } from './revoked-keys.ts';
 import { formatEndpoint, formatSshCommand, type SshTarget } from './ssh-target.ts';
 
 export class HostKeys {
   readonly #own: string;
-  readonly #prompter: Prompter;
+  readonly #prompter: PromptQueue;
   readonly #acceptNew: boolean;
   readonly #files = new Map<string, Promise<KnownHostEntry[]>>();
   /** Keys accepted in this run, so that a repeated connection does not ask again. */
@@ -31,7 +31,7 @@ export class HostKeys {
   readonly #enqueue = createQueue();
 
   /** @param own the wizard's own known_hosts, the only file that is written */
-  constructor(own: string, prompter: Prompter, acceptNew: boolean) {
+  constructor(own: string, prompter: PromptQueue, acceptNew: boolean) {
     this.#own = own;
     this.#prompter = prompter;
     this.#acceptNew = acceptNew;

@@ -6,7 +6,7 @@ import { cleanLine } from '../base/clean.ts';
 import { WizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { quotePath } from '../base/quote.ts';
-import type { Prompter } from './prompter.ts';
+import type { PromptQueue } from './prompter.ts';
 import { type SshTarget, WINDOWS_AGENT } from './ssh-target.ts';
 
 export type Ssh2 = typeof import('ssh2');
@@ -31,11 +31,11 @@ const PASSPHRASE_TRIES = 3;
 
 export class Identities {
   readonly #ssh2: Ssh2;
-  readonly #prompter: Prompter;
+  readonly #prompter: PromptQueue;
   readonly #files = new Map<string, Promise<KeyFile>>();
   readonly #unlocked = new Map<string, Promise<ParsedKey | undefined>>();
 
-  constructor(ssh2: Ssh2, prompter: Prompter) {
+  constructor(ssh2: Ssh2, prompter: PromptQueue) {
     this.#ssh2 = ssh2;
     this.#prompter = prompter;
   }

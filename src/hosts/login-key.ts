@@ -50,7 +50,7 @@ export async function createLoginKeyPair(comment: string): Promise<{ private: st
 }
 
 /** @returns as in authorized_keys @throws Error for a damaged key */
-export async function readPublicKey(privateKey: string, comment: string): Promise<string> {
+export async function formatAuthorizedKey(privateKey: string, comment: string): Promise<string> {
   const parsed = (await import('ssh2')).default.utils.parseKey(privateKey);
   if (parsed instanceof Error) throw parsed;
   return `${parsed.type} ${parsed.getPublicSSH().toString('base64')} ${comment}`;

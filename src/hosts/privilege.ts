@@ -101,7 +101,7 @@ export function findSudoRefusal(stderr: string): string | undefined {
 /**
  * Works on every distribution, unlike groups, whose names differ. The file is not named after the user: sudo ignores file names with a dot.
  */
-const sudoersLine = (user: string, what: string): string =>
+const formatSudoersLine = (user: string, what: string): string =>
   `echo ${quote(`${user} ALL=(ALL) ${what}`)} >>/etc/sudoers.d/etcd-wizard`;
 
 /** @param output sudo's error message */
@@ -112,7 +112,7 @@ export function createSudoError({ host, user, testCommand }: Account, output: st
   if (/not in the sudoers|not allowed|may not run|I'm sorry/i.test(text)) {
     return make(t`${user} may not use sudo there (${text.replace(/\.$/, '')}).`, [
       t`On ${host}, as root:`,
-      sudoersLine(user, 'ALL'),
+      formatSudoersLine(user, 'ALL'),
       t`or log in as another user: ssh: { user: … } in the profile`,
     ]);
   }
@@ -127,7 +127,7 @@ export function createSudoError({ host, user, testCommand }: Account, output: st
       t`Run it again with the right one. To try it manually:`,
       testCommand,
       t`or allow sudo without one, on ${host}, as root:`,
-      sudoersLine(user, 'NOPASSWD: ALL'),
+      formatSudoersLine(user, 'NOPASSWD: ALL'),
     ]);
   }
   return make(text === '' ? t`It gave no reason.` : text, [t`Try it manually:`, testCommand]);
@@ -141,7 +141,7 @@ export function createPasswordError({ host, user }: Account): WizardError {
       host,
       next: [
         t`Set ETCD_WIZARD_SUDO_PASSWORD, run it in a terminal, or allow sudo without a password, as root:`,
-        sudoersLine(user, 'NOPASSWD: ALL'),
+        formatSudoersLine(user, 'NOPASSWD: ALL'),
       ],
     },
   );

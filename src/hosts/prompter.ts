@@ -16,7 +16,7 @@ export class AcceptedSecrets {
   readonly searches = new Map<string, Queue>();
 }
 
-export class Prompter {
+export class PromptQueue {
   readonly #questions: ConnectQuestions;
   /** Secrets by question id, in memory only. null: not answered, so not asked again. */
   readonly #secrets = new Map<string, string | null>();

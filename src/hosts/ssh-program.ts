@@ -42,7 +42,7 @@ export interface ProgramLogin {
 }
 
 /** Whether the user has a key that only the ssh program can use, in a file or in the agent. */
-export async function hasKeyForSshAlone({ target, environment }: ProgramLogin): Promise<boolean> {
+export async function needsSshProgram({ target, environment }: ProgramLogin): Promise<boolean> {
   const home = environment.HOME ?? userInfo().homedir;
   const files = [
     ...target.identityFiles.map(({ path }) => path),
@@ -107,23 +107,23 @@ export async function loginWithSsh(login: ProgramLogin): Promise<SshConnection> 
     ],
     { env: environment, stdio: ['ignore', 'ignore', 'pipe'] },
   );
-  const said: string[] = [];
-  master.stderr.on('data', (chunk: Buffer) => said.push(...chunk.toString().split('\n').filter(Boolean)));
+  const masterLog: string[] = [];
+  master.stderr.on('data', (chunk: Buffer) => masterLog.push(...chunk.toString().split('\n').filter(Boolean)));
   let error: Error | undefined;
   master.once('error', (cause) => {
     error = cause;
   });
   master.once('close', () => void rm(folder, { recursive: true, force: true }));
   const began = performance.now();
-  let isTold = false;
+  let isReported = false;
   while (!existsSync(socket)) {
     const elapsed = performance.now() - began;
     if (error !== undefined || isOver(master) || elapsed > LOGIN_MS) {
       master.kill();
-      throw error ?? new Error(cleanLine(said.at(-1) ?? t`ssh did not log in`));
+      throw error ?? new Error(cleanLine(masterLog.at(-1) ?? t`ssh did not log in`));
     }
-    if (elapsed > TOUCH_AFTER_MS && !isTold) onWait(t`touch your security key if it blinks`);
-    isTold ||= elapsed > TOUCH_AFTER_MS;
+    if (elapsed > TOUCH_AFTER_MS && !isReported) onWait(t`touch your security key if it blinks`);
+    isReported ||= elapsed > TOUCH_AFTER_MS;
     await pause(POLL_MS, signal).catch((interrupted: unknown) => {
       master.kill();
       throw interrupted;
@@ -135,7 +135,7 @@ export async function loginWithSsh(login: ProgramLogin): Promise<SshConnection> 
     // Without the shared connection it must fail instead of logging in again.
     ...toOptions({ ProxyCommand: 'false', ForwardAgent: values.get('forwardagent') ?? 'no' }),
   ];
-  return shareLogin(master, folder, said, (flags, ...command) =>
+  return shareLogin(master, folder, masterLog, (flags, ...command) =>
     spawn('ssh', [...sharing, ...flags, '--', query.alias, ...command], { env: environment, stdio: 'pipe' }),
   );
 }
@@ -149,7 +149,7 @@ type Guest = ChildProcessByStdio<Writable, Readable, Readable>;
 function shareLogin(
   master: ChildProcess,
   folder: string,
-  said: readonly string[],
+  masterLog: readonly string[],
   run: (flags: readonly string[], ...command: string[]) => Guest,
 ): SshConnection {
   let started = 0;
@@ -174,7 +174,7 @@ function shareLogin(
     dial: (address, port, timeoutMs, signal) =>
       new Promise((resolve, reject) => {
         const began = performance.now();
-        const heard = said.length;
+        const logStart = masterLog.length;
         const where = t`${address} port ${port}`;
         const child = run(['-v', '-W', `${address.includes(':') ? `[${address}]` : address}:${port}`]);
         const timer = setTimeout(() => fail(new DialError('timeout', t`${where} did not answer`)), timeoutMs);
@@ -191,7 +191,7 @@ function shareLogin(
         signal?.addEventListener('abort', onAbort, { once: true });
         child.on('error', () => fail(new DialError('closed', t`ssh could not be started`)));
         child.on('close', () => {
-          const why = said.slice(heard).find((line) => line.includes('open failed')) ?? 'open failed';
+          const why = masterLog.slice(logStart).find((line) => line.includes('open failed')) ?? 'open failed';
           const reason = /prohibited/.test(why) ? OPEN_PROHIBITED : OPEN_FAILED;
           const kind = classifyDialFailure({ message: why, reason }, performance.now() - began);
           fail(new DialError(kind, `${where}: ${cleanLine(why.replace(/^.*open failed: /, ''))}`));

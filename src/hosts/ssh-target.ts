@@ -82,7 +82,7 @@ export async function resolveTarget(
     identitiesOnly: isOn(values.get('identitiesonly')),
     agent: undefined,
     hasCertificate: values.has('certificatefile'),
-    jump: hopsOf(settings.jump ?? values.get('proxyjump')),
+    jump: splitHops(settings.jump ?? values.get('proxyjump')),
     // As in ssh's load_hostkeys, a HostKeyAlias replaces both host and port.
     knownHostsHost: hostKeyAlias ?? targetName,
     knownHostsPort: hostKeyAlias === undefined ? port : 22,
@@ -98,8 +98,8 @@ export async function resolveTarget(
     });
   }
   const expand = (path: string) => expandPath(path, { home, localUser, alias, target, environment });
-  target.agent = agentOf(values.get('identityagent'), environment, expand);
-  target.identityFiles = identityFilesOf(settings, config.identityFiles.map(expand), target, home, expand);
+  target.agent = resolveAgent(values.get('identityagent'), environment, expand);
+  target.identityFiles = listIdentityFiles(settings, config.identityFiles.map(expand), target, home, expand);
   const ssh = join(home, '.ssh');
   const listFiles = (keyword: string, defaults: string[]) => {
     const value = values.get(keyword);
@@ -145,10 +145,10 @@ export function formatSshCommand(target: SshTarget, ...command: string[]): strin
 
 const isOn = (value: string | undefined): boolean => value === 'yes' || value === 'true';
 
-const hopsOf = (jump: string | undefined): string[] =>
+const splitHops = (jump: string | undefined): string[] =>
   jump === undefined || jump.toLowerCase() === 'none' ? [] : jump.split(',').map((hop) => hop.trim());
 
-function identityFilesOf(
+function listIdentityFiles(
   settings: SshSettings,
   configured: readonly string[],
   { identitiesOnly }: SshTarget,
@@ -173,7 +173,7 @@ function identityFilesOf(
 export const WINDOWS_AGENT = '\\\\.\\pipe\\openssh-ssh-agent';
 
 /** IdentityAgent: none, SSH_AUTH_SOCK, $VARIABLE or a path; else the environment's agent. */
-function agentOf(
+function resolveAgent(
   named: string | undefined,
   environment: NodeJS.ProcessEnv,
   expand: (path: string) => string,

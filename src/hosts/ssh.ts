@@ -21,7 +21,7 @@ import {
   PROBE_SCRIPT,
   parsePrivilege,
 } from './privilege.ts';
-import type { Prompter } from './prompter.ts';
+import type { PromptQueue } from './prompter.ts';
 import { Slots } from './slots.ts';
 import { createLostError } from './ssh-errors.ts';
 import { formatEndpoint, formatSshCommand, type SshTarget } from './ssh-target.ts';
@@ -35,7 +35,7 @@ const DIAL_TIMEOUT_MS = 5_000;
 const PASSWORD_TRIES = 3;
 
 export interface SshTransportOptions {
-  prompter: Prompter;
+  prompter: PromptQueue;
   /** From a file or the environment; tried once, without a prompt if it is wrong. */
   sudoPassword: string | undefined;
   /** Releases what the connection depends on, such as that to a bastion. */

@@ -29,7 +29,7 @@ export interface CaMaterials {
   chainPem?: string;
 }
 
-export interface CaOptions {
+export interface NewCaOptions {
   commonName: string;
   keyAlgorithm: KeyAlgorithm;
   /** Counted from `now`. */
@@ -44,7 +44,7 @@ export interface CaOptions {
  */
 const CA_EXTENSIONS = [basicConstraints(true, 0), keyUsage('keyCertSign', 'cRLSign')];
 
-export async function createCa({ commonName, keyAlgorithm, validityDays, now }: CaOptions): Promise<CaMaterials> {
+export async function createCa({ commonName, keyAlgorithm, validityDays, now }: NewCaOptions): Promise<CaMaterials> {
   const { privateKey, publicKey } = await createKeyPair(keyAlgorithm);
   const name = buildName({ commonName });
   const identifier = computeKeyIdentifier(exportPublicKey(publicKey));
@@ -69,7 +69,7 @@ export async function createCa({ commonName, keyAlgorithm, validityDays, now }: 
  */
 export async function createIntermediate(
   issuer: OpenCa,
-  { commonName, keyAlgorithm, ...validity }: CaOptions,
+  { commonName, keyAlgorithm, ...validity }: NewCaOptions,
 ): Promise<Required<CaMaterials>> {
   assertValid(issuer, validity.now);
   const { privateKey, publicKey } = await createKeyPair(keyAlgorithm);

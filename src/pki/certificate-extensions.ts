@@ -102,8 +102,8 @@ export function readExtensions(elements: readonly Der[]): Extensions & { info: E
     unhandledCritical: critical.filter((id) => !isHandled(id)),
     malformed,
     info: {
-      dnsNames: contentsOf(names, NAME.dns).map((content) => content.toString('latin1')),
-      ipAddresses: contentsOf(names, NAME.ip).flatMap((content) => formatIp(content) ?? []),
+      dnsNames: listContents(names, NAME.dns).map((content) => content.toString('latin1')),
+      ipAddresses: listContents(names, NAME.ip).flatMap((content) => formatIp(content) ?? []),
       isCa: isTrue(basicConstraints?.[0]),
       pathLength: pathLength && readSmallInteger(pathLength),
       keyUsage: keyUsage ? readKeyUsage(keyUsage) : [],
@@ -123,12 +123,12 @@ function readKeyUsage(value: Buffer): string[] {
 const readBases = (subtrees: Der | undefined): (Der | undefined)[] =>
   subtrees ? readElements(subtrees.content).map((subtree) => readSequence(subtree)[0]) : [];
 
-const contentsOf = (names: readonly (Der | undefined)[], tag: number): Buffer[] =>
+const listContents = (names: readonly (Der | undefined)[], tag: number): Buffer[] =>
   names.flatMap((name) => (name?.tag === tag ? [name.content] : []));
 
 const toSubtrees = (bases: readonly (Der | undefined)[]): Subtrees => ({
-  dns: contentsOf(bases, NAME.dns).map((content) => content.toString('latin1')),
-  ip: contentsOf(bases, NAME.ip),
+  dns: listContents(bases, NAME.dns).map((content) => content.toString('latin1')),
+  ip: listContents(bases, NAME.ip),
 });
 
 function findNameError({ tag, content }: Der): string | undefined {

@@ -45,7 +45,7 @@ export function buildChains({ leaf, now, ...input }: ChainInput): {
     let error: VerifyProblem | undefined;
     let hint: { problem: VerifyProblem; candidate: Certificate } | undefined;
     for (const place of ['root', 'intermediate'] as const) {
-      for (const candidate of candidatesFor(child, pools[place])) {
+      for (const candidate of listCandidates(child, pools[place])) {
         checks += 1;
         if (checks > MAX_SIGNATURE_CHECKS)
           return chains.length > 0 ? { chains } : { chains, error: tooManyChecks(child) };
@@ -66,7 +66,7 @@ export function buildChains({ leaf, now, ...input }: ChainInput): {
         }
       }
     }
-    return chains.length > 0 ? { chains } : { chains, error: error ?? unknownAuthority(child, hint) };
+    return chains.length > 0 ? { chains } : { chains, error: error ?? createUnknownAuthority(child, hint) };
   };
 
   const { chains, error } = extend([leaf]);
@@ -74,7 +74,7 @@ export function buildChains({ leaf, now, ...input }: ChainInput): {
 }
 
 /** Go's order: matching key identifiers, then CAs where one side has none, then the rest. */
-function candidatesFor(child: Certificate, pool: readonly Certificate[]): Certificate[] {
+function listCandidates(child: Certificate, pool: readonly Certificate[]): Certificate[] {
   const rank = ({ info: { subjectKeyId } }: Certificate) => {
     if (subjectKeyId === child.info.authorityKeyId) return 0;
     return subjectKeyId === undefined || child.info.authorityKeyId === undefined ? 1 : 2;
@@ -93,7 +93,7 @@ function isIn(candidate: Certificate, chain: readonly Certificate[]): boolean {
 }
 
 /** @param hint the first CA with the right name, and why it was rejected */
-function unknownAuthority(
+function createUnknownAuthority(
   child: Certificate,
   hint: { problem: VerifyProblem; candidate: Certificate } | undefined,
 ): VerifyProblem {

@@ -22,11 +22,11 @@ const MARKER = /^-----(BEGIN|END) ([A-Z0-9 ]{1,64})-----$/;
  */
 export function readPem(text: string, what = 'certificate'): PemBlock[] {
   if (text.length > MAX_BYTES)
-    throw bad(
+    throw createPemError(
       t`This is too large for a ${what}: ${Math.ceil(text.length / 1024)} kB.`,
       t`At most ${MAX_BYTES / 1024} kB are read.`,
     );
-  if (text.trim() === '') throw bad(t`The ${what} file is empty.`);
+  if (text.trim() === '') throw createPemError(t`The ${what} file is empty.`);
   const blocks: PemBlock[] = [];
   let open: { label: string; line: number; headers: string[]; body: string[] } | undefined;
   for (const [index, raw] of text
@@ -36,7 +36,7 @@ export function readPem(text: string, what = 'certificate'): PemBlock[] {
     const line = raw.trim();
     const [, side, label = ''] = MARKER.exec(line) ?? [];
     if (/-----END [A-Z0-9 ]{1,64}----------BEGIN /.test(line))
-      throw bad(
+      throw createPemError(
         t`Line ${index + 1} ends one block and begins the next.`,
         t`A line break is missing between them, as when files without a last line break are put together.`,
       );
@@ -46,24 +46,25 @@ export function readPem(text: string, what = 'certificate'): PemBlock[] {
     }
     if (side === 'BEGIN') {
       if (open)
-        throw bad(
+        throw createPemError(
           t`The ${open.label} that begins on line ${open.line} has no end.`,
           t`Another block begins on line ${index + 1}: the file is cut off or was put together wrongly.`,
         );
       open = { label, line: index + 1, headers: [], body: [] };
     } else {
       if (open?.label !== label)
-        throw bad(
+        throw createPemError(
           t`Line ${index + 1} ends a ${label} that was never begun.`,
           t`The file is damaged or was put together wrongly.`,
         );
       blocks.push({ label, der: decode(open.body.join(''), label, open.line), headers: open.headers });
       open = undefined;
-      if (blocks.length > MAX_BLOCKS) throw bad(t`The file holds more than ${MAX_BLOCKS} PEM blocks.`);
+      if (blocks.length > MAX_BLOCKS) throw createPemError(t`The file holds more than ${MAX_BLOCKS} PEM blocks.`);
     }
   }
-  if (open) throw bad(t`The ${open.label} that begins on line ${open.line} has no end.`, t`The file is cut off.`);
-  if (blocks.length === 0) throw noBlocks(text, what);
+  if (open)
+    throw createPemError(t`The ${open.label} that begins on line ${open.line} has no end.`, t`The file is cut off.`);
+  if (blocks.length === 0) throw createNoBlocksError(text, what);
   return blocks;
 }
 
@@ -76,19 +77,23 @@ export function readPemCertificates(text: string): [Buffer, ...Buffer[]] {
   if (first !== undefined) return [first, ...others];
   const label = blocks[0]?.label ?? '';
   if (label.endsWith('PRIVATE KEY'))
-    throw bad(t`This is a private key, not a certificate.`, t`The certificate and its key were probably swapped.`);
+    throw createPemError(
+      t`This is a private key, not a certificate.`,
+      t`The certificate and its key were probably swapped.`,
+    );
   if (label.endsWith('CERTIFICATE REQUEST'))
-    throw bad(
+    throw createPemError(
       t`This is a certificate request, not a certificate.`,
       t`An authority must sign it first; use the certificate that the authority returned.`,
     );
   if (label === 'TRUSTED CERTIFICATE') {
-    throw bad(t`This is a certificate in openssl’s own "trusted" form, which etcd does not read.`, undefined, [
-      t`Convert it:`,
-      'openssl x509 -in FILE -out FILE.pem',
-    ]);
+    throw createPemError(
+      t`This is a certificate in openssl’s own "trusted" form, which etcd does not read.`,
+      undefined,
+      [t`Convert it:`, 'openssl x509 -in FILE -out FILE.pem'],
+    );
   }
-  throw bad(t`This holds no certificate but a ${label}.`);
+  throw createPemError(t`This holds no certificate but a ${label}.`);
 }
 
 /** @param label such as `CERTIFICATE` */
@@ -102,7 +107,7 @@ export function toPem(label: string, der: Uint8Array): string {
 
 function decode(base64: string, label: string, line: number): Buffer {
   if (!/^[A-Za-z0-9+/]+={0,2}$/.test(base64) || base64.length % 4 !== 0) {
-    throw bad(
+    throw createPemError(
       t`The ${label} that begins on line ${line} is damaged.`,
       t`What stands between its BEGIN and END is not base64: characters are missing or were changed.`,
     );
@@ -110,33 +115,38 @@ function decode(base64: string, label: string, line: number): Buffer {
   return Buffer.from(base64, 'base64');
 }
 
-function noBlocks(text: string, what: string): WizardError {
+function createNoBlocksError(text: string, what: string): WizardError {
   // DER of a certificate or key begins with 30 8x. As text the second byte is U+FFFD (UTF-8), or U+0080 and up (latin1).
   if (/^0[\u0080-\u0084\ufffd]/.test(text)) {
-    return bad(t`This ${what} is in binary form (DER); etcd reads PEM.`, undefined, [
+    return createPemError(t`This ${what} is in binary form (DER); etcd reads PEM.`, undefined, [
       t`Convert it:`,
       `openssl ${what === 'certificate' ? 'x509' : 'pkey'} -inform der -in FILE -out FILE.pem`,
     ]);
   }
   // The base64 of "-----BEGIN": how Kubernetes stores a secret, and `kubectl get -o jsonpath` prints it.
   if (/^\s*LS0tLS1CRUdJTi/.test(text))
-    return bad(t`This ${what} is written in base64 once more, as Kubernetes keeps it in a secret.`, undefined, [
-      t`Decode it and name that file instead:`,
-      // openssl needs -A for base64 on a single line.
-      `openssl base64 -d ${text.trim().includes('\n') ? '' : '-A '}-in FILE -out FILE.pem`,
-    ]);
+    return createPemError(
+      t`This ${what} is written in base64 once more, as Kubernetes keeps it in a secret.`,
+      undefined,
+      [
+        t`Decode it and name that file instead:`,
+        // openssl needs -A for base64 on a single line.
+        `openssl base64 -d ${text.trim().includes('\n') ? '' : '-A '}-in FILE -out FILE.pem`,
+      ],
+    );
   if (/^\s*Certificate:\s*\n\s*Data:/m.test(text))
-    return bad(t`This is what openssl shows of a certificate. The certificate itself is not in it.`, undefined, [
-      t`Write the certificate, and name that file instead:`,
-      'openssl x509 -in CERTIFICATE -out FILE.pem',
-    ]);
+    return createPemError(
+      t`This is what openssl shows of a certificate. The certificate itself is not in it.`,
+      undefined,
+      [t`Write the certificate, and name that file instead:`, 'openssl x509 -in CERTIFICATE -out FILE.pem'],
+    );
   if (/-----BEGIN [A-Z0-9 ]+-----/.test(text))
-    return bad(
+    return createPemError(
       t`This ${what} has lost its line breaks, or something stands beside its marks.`,
       t`"-----BEGIN …-----" and "-----END …-----" must each have a line of their own.`,
     );
-  return bad(t`This is not a ${what} in PEM form.`, t`There is no line "-----BEGIN …-----" in it.`);
+  return createPemError(t`This is not a ${what} in PEM form.`, t`There is no line "-----BEGIN …-----" in it.`);
 }
 
-const bad = (what: string, why?: string, next?: string[]): WizardError =>
+const createPemError = (what: string, why?: string, next?: string[]): WizardError =>
   new WizardError('bad-input', what, { why, next });

@@ -6,7 +6,7 @@ import util from 'node-forge/lib/util.js';
 import { t } from '../base/language.ts';
 import { type Der, readOctets, readOid, readSequence, readSmallInteger, TAG } from './der-reader.ts';
 import { OID } from './oids.ts';
-import { unreadablePkcs12, wrongPassword } from './pkcs12-errors.ts';
+import { createUnreadableError, createWrongPasswordError } from './pkcs12-errors.ts';
 import { deriveKey } from './pkcs12-kdf.ts';
 
 /** More than any program writes. Limits the work on malicious files. */
@@ -39,7 +39,7 @@ const OLD_CIPHERS: Readonly<Record<string, { cipher: 'des-ede3-cbc' | 'des-ede-c
 export function readIterations(count: Der | undefined): number {
   const iterations = readSmallInteger(count);
   if (iterations < 1 || iterations > MAX_ITERATIONS)
-    throw unreadablePkcs12(t`Its password would have to be hashed ${iterations} times.`);
+    throw createUnreadableError(t`Its password would have to be hashed ${iterations} times.`);
   return iterations;
 }
 
@@ -51,7 +51,7 @@ export function derivePbkdf2(derivation: Der | undefined, passphrase: string, le
   const prf = optional.find(({ tag }) => tag === TAG.sequence);
   const hash = prf === undefined ? 'sha1' : HMACS[readOid(readSequence(prf)[0])];
   if (readOid(id) !== OID.pbkdf2 || hash === undefined)
-    throw unreadablePkcs12(t`Its key derivation is of an unknown kind.`);
+    throw createUnreadableError(t`Its key derivation is of an unknown kind.`);
   const bytes = size === undefined ? length : Math.min(readSmallInteger(size), MAX_LENGTH);
   return pbkdf2Sync(passphrase, readOctets(salt), readIterations(count), bytes, hash);
 }
@@ -69,11 +69,12 @@ export function decryptContent(
   if (scheme === OID.pbes2) {
     const [cipherId, iv] = readSequence(second);
     const known = CIPHERS[readOid(cipherId)];
-    if (known === undefined) throw unreadablePkcs12(t`It is encrypted with an unknown cipher (${readOid(cipherId)}).`);
+    if (known === undefined)
+      throw createUnreadableError(t`It is encrypted with an unknown cipher (${readOid(cipherId)}).`);
     return decipher(known.cipher, derivePbkdf2(first, passphrase, known.length), readOctets(iv), encrypted);
   }
   const old = OLD_CIPHERS[scheme];
-  if (old === undefined) throw unreadablePkcs12(t`It is encrypted in an unknown way (${scheme}).`);
+  if (old === undefined) throw createUnreadableError(t`It is encrypted in an unknown way (${scheme}).`);
   const options = { algorithm: 'sha1', password, salt: readOctets(first), iterations: readIterations(second) };
   const key = deriveKey({ ...options, use: 'key', length: old.length });
   const iv = deriveKey({ ...options, use: 'iv', length: 8 });
@@ -89,7 +90,7 @@ function decipher(cipher: string, key: Buffer, iv: Buffer, encrypted: Buffer): B
     return Buffer.concat([stream.update(encrypted), stream.final()]);
   } catch {
     // Wrong padding: the only sign of a wrong password in a file without a MAC.
-    throw wrongPassword();
+    throw createWrongPasswordError();
   }
 }
 
@@ -97,6 +98,6 @@ function decipherRc2(key: Buffer, iv: Buffer, encrypted: Buffer): Buffer {
   const stream = rc2.createDecryptionCipher(key.toString('latin1'), key.length * 8);
   stream.start(iv.toString('latin1'));
   stream.update(util.createBuffer(encrypted.toString('latin1')));
-  if (!stream.finish()) throw wrongPassword();
+  if (!stream.finish()) throw createWrongPasswordError();
   return Buffer.from(stream.output.getBytes(), 'latin1');
 }

@@ -16,7 +16,7 @@ import {
 } from './der-reader.ts';
 import { OID } from './oids.ts';
 import { decryptContent, derivePbkdf2, HMACS, MAX_LENGTH, readIterations } from './pkcs12-decrypt.ts';
-import { unreadablePkcs12, wrongPassword } from './pkcs12-errors.ts';
+import { createUnreadableError, createWrongPasswordError } from './pkcs12-errors.ts';
 import { deriveKey, encodePassword } from './pkcs12-kdf.ts';
 
 export interface Pkcs12Content {
@@ -38,7 +38,7 @@ const HASHES: Readonly<Record<string, string>> = {
 export function openPkcs12(der: Buffer, passphrase: string): Pkcs12Content {
   try {
     const [version, authSafe, mac] = readSequence(berToDer(der));
-    if (readSmallInteger(version) !== 3) throw unreadablePkcs12(t`It is not of version 3.`);
+    if (readSmallInteger(version) !== 3) throw createUnreadableError(t`It is not of version 3.`);
     const safe = readData(authSafe);
     const password = mac === undefined ? encodePassword(passphrase) : checkPassword(mac, safe, passphrase);
     const content: Pkcs12Content = { certificates: [], keys: [] };
@@ -47,28 +47,28 @@ export function openPkcs12(der: Buffer, passphrase: string): Pkcs12Content {
       const contentType = readOid(type);
       if (contentType === OID.data) readBags(readData(info), passphrase, content);
       else if (contentType !== OID.encryptedData)
-        throw unreadablePkcs12(t`It is locked with somebody’s public key instead of a password.`);
+        throw createUnreadableError(t`It is locked with somebody’s public key instead of a password.`);
       else {
         const bags = decryptData(wrapper, passphrase, password);
         try {
           readBags(bags, passphrase, content);
         } catch (cause) {
           // Without a MAC a wrong password yields valid padding, and then noise, once in 256 times.
-          throw mac === undefined ? wrongPassword() : cause;
+          throw mac === undefined ? createWrongPasswordError() : cause;
         }
       }
     }
     return content;
   } catch (cause) {
     if (cause instanceof WizardError) throw cause;
-    throw unreadablePkcs12(t`It is damaged.`, cause);
+    throw createUnreadableError(t`It is damaged.`, cause);
   }
 }
 
 /** Reads a ContentInfo of type `data`. */
 function readData(info: Der | undefined): Buffer {
   const [type, wrapper] = readSequence(info);
-  if (readOid(type) !== OID.data) throw unreadablePkcs12(t`It is signed with a key instead of a password.`);
+  if (readOid(type) !== OID.data) throw createUnreadableError(t`It is signed with a key instead of a password.`);
   return readOctets(readElement(expectTag(wrapper, 0xa0).content));
 }
 
@@ -90,12 +90,13 @@ function checkPassword(mac: Der, safe: Buffer, passphrase: string): Buffer {
   const [algorithm, digest] = readSequence(digestInfo);
   const [id, parameters] = readSequence(algorithm);
   const expected = readOctets(digest);
-  if (expected.length > MAX_LENGTH) throw unreadablePkcs12(t`Its password check is longer than any that there is.`);
+  if (expected.length > MAX_LENGTH)
+    throw createUnreadableError(t`Its password check is longer than any that there is.`);
   const name = readOid(id);
   // RFC 9579: what OpenSSL 3.4 and newer write with `-pbmac1_pbkdf2`.
   const [derivation, scheme] = name === OID.pbmac1 ? readSequence(parameters) : [];
   const hash = scheme ? HMACS[readOid(readSequence(scheme)[0])] : HASHES[name];
-  if (hash === undefined) throw unreadablePkcs12(t`Its password check is of an unknown kind (${name}).`);
+  if (hash === undefined) throw createUnreadableError(t`Its password check is of an unknown kind (${name}).`);
   const deriveMacKey = (password: Buffer): Buffer =>
     derivation
       ? derivePbkdf2(derivation, passphrase, 32)
@@ -112,7 +113,7 @@ function checkPassword(mac: Der, safe: Buffer, passphrase: string): Buffer {
     const actual = createHmac(hash, deriveMacKey(password)).update(safe).digest();
     return actual.length === expected.length && timingSafeEqual(actual, expected);
   });
-  if (right === undefined) throw wrongPassword();
+  if (right === undefined) throw createWrongPasswordError();
   return right;
 }
 
@@ -138,11 +139,11 @@ function decryptKeyBag(der: Buffer, passphrase: string): KeyObject {
     return createPrivateKey({ key: der, format: 'der', type: 'pkcs8', passphrase });
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ERR_OSSL_EVP_UNSUPPORTED')
-      throw unreadablePkcs12(
+      throw createUnreadableError(
         t`Its private key is encrypted in a way that was given up long ago, or of an unknown kind.`,
         cause,
         '-legacy ',
       );
-    throw wrongPassword();
+    throw createWrongPasswordError();
   }
 }

@@ -9,12 +9,12 @@ import { expectTag, readElements, readOid, readSequence, TAG } from './der-reade
 import { OID } from './oids.ts';
 import { type PemBlock, readPem } from './pem.ts';
 import { findBase64, restoreMarks } from './pem-in-text.ts';
-import { parseKeyBlock, type StoredKey } from './private-key.ts';
+import { type KeyFile, parseKeyBlock } from './private-key.ts';
 
 export interface PkiFile {
   /** DER, not parsed yet. */
   certificates: Buffer[];
-  keys: StoredKey[];
+  keys: KeyFile[];
   /** DER of PKCS#12 files, still encrypted. */
   pkcs12Files: Buffer[];
   /** Anything else, as a phrase: `a certificate request`. */

@@ -10,7 +10,7 @@ import { encryptPkcs8 } from './pbes2.ts';
 import { type PemBlock, readPem, toPem } from './pem.ts';
 
 /** A private key as a file holds it. A secret, encrypted or not. */
-export interface StoredKey {
+export interface KeyFile {
   encrypted: boolean;
   /** @throws WizardError `pki` when the passphrase is wrong, `bad-input` when the key cannot be read */
   open(passphrase?: string): KeyObject;
@@ -23,16 +23,16 @@ export interface StoredKey {
 const LEGACY_SCHEMES = /^(1\.2\.840\.113549\.1\.5\.(1|3|4|6|10|11)|1\.2\.840\.113549\.1\.12\.1\.(1|2|5|6))$/;
 const LEGACY_CIPHERS = /^(DES-CBC|RC\d|IDEA|BF|CAST)/;
 
-export function parseKeyBlock({ label, der, headers }: PemBlock): StoredKey {
+export function parseKeyBlock({ label, der, headers }: PemBlock): KeyFile {
   if (label === 'OPENSSH PRIVATE KEY')
-    return unusable(t`It is in OpenSSH’s own form.`, 'cp FILE FILE.pem && ssh-keygen -p -m PEM -f FILE.pem');
+    return createUnusableKey(t`It is in OpenSSH’s own form.`, 'cp FILE FILE.pem && ssh-keygen -p -m PEM -f FILE.pem');
   const cipher = /^DEK-Info: ([A-Z0-9-]+)/m.exec(headers.join('\n'))?.[1];
   const encrypted = label === 'ENCRYPTED PRIVATE KEY' || cipher !== undefined;
   const rewrite = 'openssl pkcs8 -topk8 -provider legacy -provider default -in FILE -out FILE.new';
   if (cipher !== undefined && LEGACY_CIPHERS.test(cipher))
-    return unusable(t`It is encrypted with ${cipher}, which was given up long ago.`, rewrite);
+    return createUnusableKey(t`It is encrypted with ${cipher}, which was given up long ago.`, rewrite);
   if (label === 'ENCRYPTED PRIVATE KEY' && LEGACY_SCHEMES.test(readScheme(der)))
-    return unusable(t`It is encrypted in a way that was given up long ago (DES or RC2).`, rewrite);
+    return createUnusableKey(t`It is encrypted in a way that was given up long ago (DES or RC2).`, rewrite);
   const pem = toPem(label, der).replace('\n', `\n${headers.length > 0 ? `${headers.join('\n')}\n\n` : ''}`);
   return {
     encrypted,
@@ -40,7 +40,8 @@ export function parseKeyBlock({ label, der, headers }: PemBlock): StoredKey {
       try {
         return createPrivateKey(encrypted ? { key: pem, passphrase: passphrase ?? '' } : pem);
       } catch (cause) {
-        if (!encrypted) throw unreadableKey(t`It is damaged or of a kind that is not known here.`, [], cause);
+        if (!encrypted)
+          throw createUnreadableKeyError(t`It is damaged or of a kind that is not known here.`, [], cause);
         // No `cause`: openssl names padding or ASN.1, depending on the bytes that the wrong passphrase produced.
         throw new WizardError('pki', t`The passphrase of this key is wrong.`, {
           why: t`The key could not be opened with it.`,
@@ -60,18 +61,18 @@ function readScheme(der: Buffer): string {
   }
 }
 
-const unusable = (why: string, command: string): StoredKey => ({
+const createUnusableKey = (why: string, command: string): KeyFile => ({
   encrypted: false,
   open: () => {
-    throw unreadableKey(why, [t`Write it anew and name that file instead:`, command]);
+    throw createUnreadableKeyError(why, [t`Write it anew and name that file instead:`, command]);
   },
 });
 
-const unreadableKey = (why: string, next: string[], cause?: unknown): WizardError =>
+const createUnreadableKeyError = (why: string, next: string[], cause?: unknown): WizardError =>
   new WizardError('bad-input', t`This private key cannot be read.`, { why, next, cause });
 
 /** Finds the key among other blocks: openssl writes EC PARAMETERS before some keys, and a file may hold its certificate too. */
-function findKey(keyPem: string): StoredKey {
+function findKey(keyPem: string): KeyFile {
   const blocks = readPem(keyPem, t`private key`);
   const block = blocks.find(({ label }) => label.endsWith('PRIVATE KEY'));
   if (block) return parseKeyBlock(block);

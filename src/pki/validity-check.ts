@@ -6,7 +6,7 @@ import { getValidity } from './expiry.ts';
 import { createProblem, type VerifyProblem } from './problems.ts';
 
 /** leaf: the certificate that is verified; the others by the pool that they come from. */
-export type Place = 'leaf' | 'intermediate' | 'root';
+export type ChainPosition = 'leaf' | 'intermediate' | 'root';
 
 /** Go prints the same form; certificates have no fractions of a second. */
 const formatTime = (moment: number): string => new Date(moment).toISOString().replace(/\.\d+Z$/, 'Z');
@@ -18,7 +18,7 @@ const formatTime = (moment: number): string => new Date(moment).toISOString().re
  */
 export function findValidityProblem(
   certificate: Certificate,
-  place: Place,
+  place: ChainPosition,
   below: readonly Certificate[],
   now: number,
 ): VerifyProblem | undefined {

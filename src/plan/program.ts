@@ -2,7 +2,7 @@
 import type { HostFacts } from '../base/facts.ts';
 import { getProgramLink } from '../etcd/release.ts';
 import { parseUpstreamVersion } from '../etcd/versions.ts';
-import { imageVersion } from '../profile/names.ts';
+import { parseImageVersion } from '../profile/names.ts';
 import type { Runtime, RuntimeHost } from '../runtimes/types.ts';
 import { type HostArchive, inspectHostArchive } from './archive.ts';
 import type { PlanInput } from './input.ts';
@@ -44,7 +44,7 @@ export function selectProgram(
   const packaged = offered === undefined ? undefined : parseUpstreamVersion(offered);
   const image = profile.etcd.image ?? presentImage;
   const version = runtime.runsImage
-    ? (profile.etcd.version ?? imageVersion(image ?? ''))
+    ? (profile.etcd.version ?? parseImageVersion(image ?? ''))
     : (embedded?.etcdVersion ?? (archive ?? (needsPackage || upgradesPackage ? { version: packaged } : etcd))?.version);
   return {
     needsPackage,
@@ -56,7 +56,7 @@ export function selectProgram(
       embedded?.etcdPath ??
       (archive ? getProgramLink('etcd') : needsPackage ? PACKAGE_BINARY : (etcd?.path ?? PACKAGE_BINARY)),
     // The last number of the tag counts Kubernetes' builds. The present image stays if its etcd version is right.
-    image: profile.etcd.image ?? (imageVersion(image ?? '') === version ? image : undefined),
+    image: profile.etcd.image ?? (parseImageVersion(image ?? '') === version ? image : undefined),
   };
 }
 

@@ -9,7 +9,7 @@ import { type EtcdMember, listMembers, type Member } from '../etcd/members.ts';
 import { readClusterName } from '../etcd/render.ts';
 import { toVariables } from '../etcd/setting.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
-import { imageVersion } from '../profile/names.ts';
+import { parseImageVersion } from '../profile/names.ts';
 import type { ProfileHost } from '../profile/schema.ts';
 import { getRuntime } from '../runtimes/index.ts';
 import { getLayout, type Layout, listDataFolders } from '../runtimes/layout.ts';
@@ -200,7 +200,7 @@ function buildHostView(
     runtime,
     goArch,
     ...selectProgram(input, { facts, runtime, goArch, presentImage }),
-    podVersion: isConfigured ? imageVersion(presentImage ?? '') : undefined,
+    podVersion: isConfigured ? parseImageVersion(presentImage ?? '') : undefined,
     former,
     isControlPlane,
     current,

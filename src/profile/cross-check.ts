@@ -5,14 +5,14 @@ import { hasOwnAuthority } from './authority.ts';
 import { checkClientAccess } from './client-access.ts';
 import { checkExtraArgs } from './extra-args.ts';
 import { usesKubeadmLayout, usesStaticPods } from './kubeadm.ts';
-import { imageVersion } from './names.ts';
-import { fieldOf, type Parsed, type ProfileProblem, type ReportProblem } from './schema.ts';
+import { parseImageVersion } from './names.ts';
+import { formatField, type Parsed, type ProfileProblem, type ReportProblem } from './schema.ts';
 
 export function checkAcrossFields(parsed: Parsed): ProfileProblem[] {
   /** By field. */
   const problems = new Map<string, ProfileProblem>();
   const report: ReportProblem = (path, value, expected) => {
-    const field = fieldOf(path);
+    const field = formatField(path);
     if (!problems.has(field)) problems.set(field, { path, field, value, expected });
   };
 
@@ -122,7 +122,7 @@ function checkInstallation(parsed: Parsed, report: ReportProblem): void {
   const pods = usesStaticPods(parsed);
   if (image !== undefined && !pods)
     report(['etcd', 'image'], image, t`no image: only static pods (runtime: static-pod) run one`);
-  else if (image !== undefined && version !== undefined && ![undefined, version].includes(imageVersion(image)))
+  else if (image !== undefined && version !== undefined && ![undefined, version].includes(parseImageVersion(image)))
     report(['etcd', 'image'], image, t`an image of etcd ${version}, as etcd.version says`);
   if (parsed.etcd.install === 'archive' && parsed.etcd.archives.length === 0 && version === undefined)
     report(

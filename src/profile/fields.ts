@@ -24,14 +24,15 @@ export const line = (expected: string) =>
 export const withoutLeadingDash = (expected: string) =>
   line(expected).refine((text) => !text.startsWith('-'), t`${expected}, not beginning with "-"`);
 
-const textOf = (expected: string, isValid: (text: string) => boolean) => line(expected).refine(isValid, expected);
+const validatedLine = (expected: string, isValid: (text: string) => boolean) =>
+  line(expected).refine(isValid, expected);
 
-export const dnsName = textOf(t`a DNS name such as pi1.home`, isDnsName);
-export const certificateName = textOf(
+export const dnsName = validatedLine(t`a DNS name such as pi1.home`, isDnsName);
+export const certificateName = validatedLine(
   t`a DNS name (a wildcard such as *.home is allowed) or an IP address`,
   isCertificateName,
 );
-export const ipAddress = textOf(
+export const ipAddress = validatedLine(
   t`an IPv4 or IPv6 address such as 10.0.11.1`,
   (text) => isIP(text) !== 0 && !text.includes('%') && !isUnspecified(text),
 );
@@ -43,11 +44,11 @@ export const port = z
   .int({ error: t`a port between 1 and 65535` })
   .min(1, t`a port between 1 and 65535`)
   .max(65535, t`a port between 1 and 65535`);
-export const folder = textOf(
+export const folder = validatedLine(
   t`an absolute folder without "..", "//" or a trailing slash, and not one of the system’s own`,
   (path) => /^(\/[A-Za-z0-9_.@+-]+)+$/.test(path) && !/\/\.\.?(\/|$)/.test(path) && !SYSTEM_FOLDERS.has(path),
 );
-export const program = textOf(
+export const program = validatedLine(
   t`the absolute path of a program such as /opt/etcd/etcd`,
   (path) => /^(\/[A-Za-z0-9_.@+-]+)+$/.test(path) && !/\/\.\.?(\/|$)/.test(path),
 );
@@ -55,7 +56,7 @@ export const memberName = z
   .string({ error: t`a member name: letters, digits, "-", "_" and "."` })
   .regex(MEMBER_NAME, t`a member name of at most 63 letters, digits, "-", "_" and "."`);
 export const httpUrl = (expected: string) =>
-  textOf(expected, (text) => {
+  validatedLine(expected, (text) => {
     const url = URL.parse(text);
     if (url === null || !/^https?:$/.test(url.protocol) || url.username !== '' || url.password !== '') return false;
     // `URL` accepts hosts such as "a;reboot", which would be dangerous in a pasted command.

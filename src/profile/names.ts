@@ -32,5 +32,5 @@ export const isCertificateName = (text: string): boolean => isIP(text) !== 0 || 
 export const isUnspecified = (address: string): boolean => /^(0+\.){3}0+$|^(0*:)+0*$/.test(address);
 
 /** etcd's version in an image's tag (`registry.k8s.io/etcd:3.6.8-0`), undefined when it has none. */
-export const imageVersion = (image: string): string | undefined =>
+export const parseImageVersion = (image: string): string | undefined =>
   /:v?(\d+\.\d+\.\d+)(?:-\d+)?(?:@|$)/.exec(image)?.[1];

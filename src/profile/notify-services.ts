@@ -14,7 +14,7 @@ const SERVICES = {
 export type NotifyService = keyof typeof SERVICES;
 
 /** Where the hosts send alerts. */
-export interface NotifyWay {
+export interface NotifyDestination {
   to: string;
   /** Mail server. */
   server?: string | undefined;
@@ -33,7 +33,7 @@ export function findService(to: string): { service: NotifyService; parts: string
 }
 
 /** Variables of the host's script: the service, and where it is. */
-export function describeWay({ to, server = '', login = '' }: NotifyWay): Record<string, string> {
+export function toNotifyVariables({ to, server = '', login = '' }: NotifyDestination): Record<string, string> {
   const { service, parts } = findService(to) ?? { service: 'webhook', parts: [] };
   const [first = '', second = ''] = parts;
   const own = {
@@ -55,12 +55,12 @@ export function describeWay({ to, server = '', login = '' }: NotifyWay): Record<
 }
 
 /** The inverse of {@link toNotifyVariables}. @returns undefined if the variables are invalid */
-export function readWay({
+export function parseNotifyVariables({
   service,
   url = '',
   login,
   ...own
-}: Record<string, string | undefined>): NotifyWay | undefined {
+}: Record<string, string | undefined>): NotifyDestination | undefined {
   const [, server, room = ''] = /^(.*)\/_matrix\/client\/v3\/rooms\/([^/]+)\//.exec(url) ?? [];
   const to = {
     ntfy: `ntfy:${url}/${own.topic}`,
@@ -74,7 +74,7 @@ export function readWay({
 }
 
 /** Hosts put it into curl's configuration, where a line break begins another option. A webhook's secret is its URL. */
-export const isValidSecret = ({ to }: Pick<NotifyWay, 'to'>, secret: string): boolean =>
+export const isValidSecret = ({ to }: Pick<NotifyDestination, 'to'>, secret: string): boolean =>
   to === 'webhook' ? /^https?:\/\/[^\s"\\]+$/.test(secret) && URL.canParse(secret) : !/\p{Cc}/u.test(secret);
 
 /** A token sent to this URL can be read on the network. */
@@ -82,7 +82,7 @@ export const isUnencrypted = (url: string): boolean =>
   /^http:\/\/(?!(?:localhost|127(?:\.\d+){3}|\[::1\])(?:[:/]|$))/.test(url);
 
 /** maybe: only the user knows whether the topic is protected. */
-export function needsSecret(settings: Pick<NotifyWay, 'to' | 'login'>): 'yes' | 'maybe' | 'no' {
+export function needsSecret(settings: Pick<NotifyDestination, 'to' | 'login'>): 'yes' | 'maybe' | 'no' {
   const service = findService(settings.to)?.service;
   if (service === 'ntfy') return 'maybe';
   return service === 'command' || (service === 'mail' && settings.login === undefined) ? 'no' : 'yes';

@@ -9,7 +9,7 @@ import { checkAcrossFields } from './cross-check.ts';
 import { usesKubeadmLayout } from './kubeadm.ts';
 import { listReleaseArchives } from './releases.ts';
 import type { Parsed, ParseResult, Profile, ProfileProblem } from './schema.ts';
-import { fieldOf, profileSchema, SCHEMA_VERSION } from './schema.ts';
+import { formatField, profileSchema, SCHEMA_VERSION } from './schema.ts';
 export function parseProfile(value: unknown): ParseResult {
   const parsed = profileSchema.safeParse(value);
   if (parsed.success) {
@@ -18,14 +18,14 @@ export function parseProfile(value: unknown): ParseResult {
   }
   // Reports only the first broken rule for each field.
   const byField = new Map<string, ProfileProblem>();
-  for (const problem of parsed.error.issues.flatMap((issue) => fromIssue(issue, value)))
+  for (const problem of parsed.error.issues.flatMap((issue) => toProblems(issue, value)))
     if (!byField.has(problem.field)) byField.set(problem.field, problem);
   const problems = [...byField.values()];
   // Errors that depend on several fields are reported at the same time, as far as the rest of the profile is valid.
-  const mended = profileSchema.safeParse(removeInvalid(value, problems));
+  const remainder = profileSchema.safeParse(removeInvalid(value, problems));
   const isNew = ({ field }: ProfileProblem) =>
     !problems.some((known) => field.startsWith(known.field) || known.field.startsWith(field));
-  if (mended.success) problems.push(...checkAcrossFields(mended.data).filter(isNew));
+  if (remainder.success) problems.push(...checkAcrossFields(remainder.data).filter(isNew));
   return { ok: false, problems };
 }
 
@@ -52,16 +52,16 @@ function withDefaults(parsed: Parsed): Profile {
   };
 }
 
-function fromIssue(issue: z.core.$ZodIssue, value: unknown): ProfileProblem[] {
+function toProblems(issue: z.core.$ZodIssue, value: unknown): ProfileProblem[] {
   const path = issue.path.filter((key) => typeof key !== 'symbol');
   const problem = (where: (string | number)[], expected: string) => ({
     path: where,
-    field: fieldOf(where),
+    field: formatField(where),
     value: at(value, where),
     expected,
   });
   if (issue.code === 'unrecognized_keys') {
-    const known = fieldsAt(path);
+    const known = listFields(path);
     return issue.keys.map((key) => {
       const near = findNearestName(key, known);
       const meant = near === undefined ? t`docs/profile.md lists them` : t`did you mean ${near}?`;
@@ -74,15 +74,15 @@ function fromIssue(issue: z.core.$ZodIssue, value: unknown): ProfileProblem[] {
   // zod's default message for a wrong type does not name the expected field.
   const expected =
     issue.code === 'invalid_type' && issue.message.startsWith('Invalid')
-      ? wordFor(issue.expected, path)
+      ? describeType(issue.expected, path)
       : issue.code === 'too_big' && issue.origin === 'array' && issue.message.startsWith('Too big')
         ? t`at most ${Number(issue.maximum)} items`
         : issue.message;
-  return [problem(path, `${expected}${aboutQuotes(issue, at(value, path))}`)];
+  return [problem(path, `${expected}${explainQuotes(issue, at(value, path))}`)];
 }
 
 /** YAML distinguishes a number from a string by quotes, which an error message does not show. */
-function aboutQuotes(issue: z.core.$ZodIssue, value: unknown): string {
+function explainQuotes(issue: z.core.$ZodIssue, value: unknown): string {
   const isText = issue.code === 'invalid_type' && issue.expected === 'string';
   if (isText && (typeof value === 'number' || typeof value === 'boolean') && !/"\d/.test(issue.message))
     return t`, in quotes: "${value}"`;
@@ -92,13 +92,13 @@ function aboutQuotes(issue: z.core.$ZodIssue, value: unknown): string {
   return isNumber && typeof value === 'string' && /^\d+$/.test(value) ? t`, without quotes` : '';
 }
 
-const fieldsAt = (path: readonly (string | number)[]): string[] => Object.keys(shapeAt(path));
+const listFields = (path: readonly (string | number)[]): string[] => Object.keys(getShape(path));
 
 /** Fields without a default. */
-const requiredFieldsAt = (path: readonly (string | number)[]): string[] =>
-  Object.entries(shapeAt(path)).flatMap(([name, field]) => (field.safeParse(undefined).success ? [] : [name]));
+const listRequiredFields = (path: readonly (string | number)[]): string[] =>
+  Object.entries(getShape(path)).flatMap(([name, field]) => (field.safeParse(undefined).success ? [] : [name]));
 
-function shapeAt(path: readonly (string | number)[]): Readonly<Record<string, z.ZodType>> {
+function getShape(path: readonly (string | number)[]): Readonly<Record<string, z.ZodType>> {
   const bare = (schema: unknown): unknown =>
     schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault
       ? bare(schema.unwrap())
@@ -110,8 +110,8 @@ function shapeAt(path: readonly (string | number)[]): Readonly<Record<string, z.
   return there instanceof z.ZodObject ? there.shape : {};
 }
 
-function wordFor(type: string, path: readonly (string | number)[]): string {
-  const required = formatList(requiredFieldsAt(path));
+function describeType(type: string, path: readonly (string | number)[]): string {
+  const required = formatList(listRequiredFields(path));
   const words: Record<string, string> = {
     object:
       path.length === 0

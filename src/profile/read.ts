@@ -8,9 +8,9 @@ import { quote } from '../base/quote.ts';
 import { keepNamesReadable } from '../base/secrets/known.ts';
 import { findEndlessAlias, hasMoreValues, isNestedTooDeeply } from '../base/yaml-limits.ts';
 import { findNumberText, keepNumberTexts } from '../base/yaml-numbers.ts';
+import { formatLine, formatValue, HIDDEN_VALUE, shorten } from './format-value.ts';
 import { parseProfile } from './parse.ts';
 import { type Profile, type ProfileFile, type ProfileProblem, SCHEMA_VERSION } from './schema.ts';
-import { formatLine, formatValue, HIDDEN_VALUE, shorten } from './shown-value.ts';
 import { explainSyntaxErrors, findRepeatedFields } from './yaml-errors.ts';
 
 /** No profile needs more: 99 hosts with everything set are about 60 kB. */
@@ -51,7 +51,7 @@ export function checkProfile(given: string, source: string): CheckedProfile {
   if (result.ok) return { ok: true, read: { profile: result.profile, file: file as ProfileFile, text } };
   const problems = result.problems
     .slice(0, MAX_PROBLEMS)
-    .map((problem) => ({ ...restoreNumber(document, problem), ...lineOf(document, lines, problem.path) }));
+    .map((problem) => ({ ...restoreNumber(document, problem), ...findLine(document, lines, problem.path) }));
   return { ok: false, problems: problems.sort((a, b) => (a.line ?? 0) - (b.line ?? 0)) };
 }
 
@@ -83,7 +83,7 @@ function assertKnownVersion(file: unknown): void {
 export function readProfile(text: string, source: string): ReadProfile {
   const checked = checkProfile(text, source);
   if (checked.ok) return checked.read;
-  throw problemsError(checked.problems, source);
+  throw createProblemsError(checked.problems, source);
 }
 
 /**
@@ -97,7 +97,7 @@ export function readUntrustedYaml(text: string, source: string, kind: string): u
   return toValue(document, source);
 }
 
-function problemsError(problems: readonly LocatedProblem[], source: string): WizardError {
+function createProblemsError(problems: readonly LocatedProblem[], source: string): WizardError {
   const count = problems.length === 1 ? t`a problem` : t`${problems.length} problems`;
   // Otherwise the source describes a change to a saved profile.
   const isFile = /[/\\]|\.ya?ml$/i.test(source);
@@ -142,7 +142,7 @@ function parseYaml(
       t`Line ${before.length}, column ${(before.at(-1)?.length ?? 0) + 1} holds bytes that are not UTF-8 text. Save it as UTF-8.`,
     );
   }
-  const document = parsed(text, lines, (why) => fail(t`cannot be read`, why));
+  const document = parseStrictly(text, lines, (why) => fail(t`cannot be read`, why));
   const errors = [...document.errors, ...document.warnings];
   if (errors.length > 0) fail(t`is not valid YAML`, explainSyntaxErrors(text, errors, lines, formatLine).join('\n'));
   if (document.contents === null) fail(t`is empty`, whenEmpty);
@@ -163,7 +163,11 @@ function parseYaml(
   return { document, lines };
 }
 
-function parsed(text: string, lineCounter: LineCounter, fail: (why: string) => never): Document.Parsed<ParsedNode> {
+function parseStrictly(
+  text: string,
+  lineCounter: LineCounter,
+  fail: (why: string) => never,
+): Document.Parsed<ParsedNode> {
   const options = {
     schema: 'core',
     merge: false,
@@ -194,7 +198,7 @@ function toValue(document: Document.Parsed<ParsedNode>, source: string): unknown
 }
 
 /** The line of a field, else of the nearest field above it that is there. */
-function lineOf(
+function findLine(
   document: Document.Parsed<ParsedNode>,
   lines: LineCounter,
   path: readonly (string | number)[],

@@ -11,7 +11,7 @@ const HEADER = ` A profile of etcd-wizard: which hosts run etcd, and how. No sec
  See what would change: etcd-wizard plan NAME     Make it so: etcd-wizard replay NAME`;
 
 export function writeProfile(file: ProfileFile): string {
-  const document = new Document(plain(file));
+  const document = new Document(toPlainData(file));
   document.commentBefore = HEADER.replace(/NAME/g, file.name);
   return document.toString(STYLE);
 }
@@ -24,23 +24,23 @@ export function writeProfile(file: ProfileFile): string {
  */
 export function rewriteProfile(text: string, file: ProfileFile): string {
   const document = parseDocument(text, { schema: 'core', logLevel: 'silent' });
-  const wanted = plain(file);
+  const wanted = toPlainData(file);
   const spliced = spliceYaml(text, wanted);
-  if (spliced !== undefined && reads(spliced, wanted)) return spliced;
+  if (spliced !== undefined && parsesTo(spliced, wanted)) return spliced;
   merge(document, [], document.toJS(), wanted);
   const rewritten = document.toString(STYLE);
   // If aliases or an unusual layout defeat the merge, correct values matter more than comments.
-  return reads(rewritten, wanted) ? rewritten : writeProfile(file);
+  return parsesTo(rewritten, wanted) ? rewritten : writeProfile(file);
 }
 
-function reads(text: string, wanted: unknown): boolean {
+function parsesTo(text: string, wanted: unknown): boolean {
   const document = parseDocument(text, { schema: 'core', logLevel: 'silent' });
   return document.errors.length === 0 && text.length < MAX_PROFILE_BYTES && isDeepStrictEqual(document.toJS(), wanted);
 }
 
 type Path = readonly (string | number)[];
 /** Without undefined fields and without anything shared, which would be written as aliases. */
-const plain = (file: ProfileFile): unknown => JSON.parse(JSON.stringify(file));
+const toPlainData = (file: ProfileFile): unknown => JSON.parse(JSON.stringify(file));
 
 function merge(document: Document, path: Path, before: unknown, after: unknown): void {
   if (isDeepStrictEqual(before, after)) return;

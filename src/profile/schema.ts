@@ -185,7 +185,7 @@ export interface ProfileProblem {
 export type ParseResult = { ok: true; profile: Profile } | { ok: false; problems: ProfileProblem[] };
 
 /** A path as people write it. */
-export const fieldOf = (path: readonly (string | number)[]): string =>
+export const formatField = (path: readonly (string | number)[]): string =>
   path.reduce<string>(
     (field, key) => (typeof key === 'number' ? `${field}[${key}]` : field === '' ? key : `${field}.${key}`),
     '',

@@ -109,7 +109,7 @@ export class ProfileStore {
         .filter((name) => PROFILE_NAME.test(name));
     } catch (cause) {
       if (getErrorCode(cause) === 'ENOENT') return [];
-      throw unreadable(this.folder, cause);
+      throw createReadError(this.folder, cause);
     }
   }
 
@@ -141,9 +141,9 @@ export class ProfileStore {
       return decodeText((await readRegularFile(path, MAX_FILE_BYTES)).bytes);
     } catch (cause) {
       if (!(cause instanceof UnreadableFileError)) throw cause;
-      if (cause.hindrance === 'missing') throw noSuch(reference, path);
+      if (cause.hindrance === 'missing') throw createMissingError(reference, path);
       const isForbidden = cause.hindrance === 'forbidden' || cause.hindrance === 'failed';
-      throw unreadable(path, cause, isForbidden ? 'state' : 'bad-profile');
+      throw createReadError(path, cause, isForbidden ? 'state' : 'bad-profile');
     }
   }
 
@@ -185,7 +185,7 @@ export class ProfileStore {
   /** Forgets a saved profile. @throws WizardError `no-such-profile` */
   async delete(name: string): Promise<string> {
     const path = this.path(name);
-    if (!(await this.has(name))) throw noSuch(name, path);
+    if (!(await this.has(name))) throw createMissingError(name, path);
     await rm(path);
     return path;
   }
@@ -240,14 +240,14 @@ export class ProfileStore {
   }
 }
 
-const unreadable = (path: string, cause: unknown, code: 'state' | 'bad-profile' = 'state'): WizardError =>
+const createReadError = (path: string, cause: unknown, code: 'state' | 'bad-profile' = 'state'): WizardError =>
   new WizardError(code, t`Could not read ${cleanLine(path)}.`, {
     why: (cause as Error).message,
     next: [t`Look at its rights:`, `ls -ld ${quote(cleanLine(path))}`],
     cause,
   });
 
-const noSuch = (reference: string, path: string): WizardError =>
+const createMissingError = (reference: string, path: string): WizardError =>
   new WizardError(
     'no-such-profile',
     isPath(reference)

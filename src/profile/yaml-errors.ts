@@ -20,7 +20,7 @@ const QUOTE = t`a quotation mark was opened and is not closed`;
 const SHAPE = t`this line, or the one below it, is not indented as those beside it, or a bracket is not closed`;
 
 /** Typos that the parser only notices further down. */
-const SLIPS: readonly [RegExp, string][] = [
+const TYPOS: readonly [RegExp, string][] = [
   [/^\s*(?:-(?=[\p{L}"'{])|[–—]\s*[\p{L}"'{])/u, t`an item of a list begins with "-" and a space`],
   [/^\s*(?:- +)?[A-Za-z]\w*(?::[\w"'[{](?!\S*:)|：| = )/, WORDS.MULTILINE_IMPLICIT_KEY ?? ''],
 ];
@@ -54,19 +54,19 @@ export function explainSyntaxErrors(
 ): string[] {
   const found: string[] = [];
   const rows = text.split(/\r?\n/);
-  for (const [pattern, words] of SLIPS) {
-    const slips = rows.flatMap((row, index) =>
+  for (const [pattern, words] of TYPOS) {
+    const typos = rows.flatMap((row, index) =>
       pattern.test(row) ? [t`line ${index + 1}, ${shown(row.trim())}: ${words}`] : [],
     );
-    if (slips.length > 0) return slips.slice(0, MOST);
+    if (typos.length > 0) return typos.slice(0, MOST);
   }
-  const told = new Set<number>();
+  const reported = new Set<number>();
   for (const { code, message, pos } of errors) {
     const { line } = lines.linePos(pos[0]);
     const row = (rows[line - 1] ?? '').replace(/(^|\s)#.*/, '').trim();
-    if (told.has(line)) continue;
-    told.add(line);
-    found.push(t`line ${line}${row === '' ? '' : `, ${shown(row)}`}: ${wordsFor(code, message, row)}`);
+    if (reported.has(line)) continue;
+    reported.add(line);
+    found.push(t`line ${line}${row === '' ? '' : `, ${shown(row)}`}: ${explainCode(code, message, row)}`);
     if (found.length === MOST || !(ALONE.includes(code) || isMissingSpace(message))) break;
   }
   return found;
@@ -74,7 +74,7 @@ export function explainSyntaxErrors(
 
 const isMissingSpace = (message: string): boolean => message.startsWith('Implicit map keys need');
 
-function wordsFor(code: ErrorCode, message: string, row: string): string {
+function explainCode(code: ErrorCode, message: string, row: string): string {
   // Copied from a web page; invisible in an editor.
   if (/[\u00a0\u2000-\u200a\u202f\u3000]/.test(row)) return t`a blank in it is no ordinary space; type it anew`;
   if (row.startsWith('```')) return t`it is a mark of the page that this was copied from; take it out`;

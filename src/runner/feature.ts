@@ -3,7 +3,7 @@ import type { ClusterAction } from '../../components/actions.ts';
 import type { OperationKind, OperationOf } from '../../components/operations.ts';
 import type { AppServices } from '../../components/services.ts';
 import type { CommandIo } from '../frontends/io.ts';
-import type { MenuEntry } from '../frontends/plain/menu.ts';
+import type { PlainMenuEntry } from '../frontends/plain/menu.ts';
 import type { Prompter } from '../frontends/plain/prompter.ts';
 import type { RunEnd } from '../frontends/run-types.ts';
 import type { RunContext } from '../plan/interaction.ts';
@@ -26,7 +26,7 @@ export interface MenuItem extends ClusterAction {
   plain(tools: MenuTools, name: string): MenuWork;
 }
 
-export type MenuWork = Pick<MenuEntry, 'run' | 'menu'>;
+export type MenuWork = Pick<PlainMenuEntry, 'run' | 'menu'>;
 
 export interface MenuTools {
   io: CommandIo;

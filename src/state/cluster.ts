@@ -17,7 +17,7 @@ import { AcceptedWarnings } from './accepted-warnings.ts';
 import { CaFiles } from './cas.ts';
 import { ClientLog } from './client-log.ts';
 import { ClientBundles } from './clients.ts';
-import { CopyAccess } from './copies.ts';
+import { CopySecretFiles } from './copies.ts';
 import { appendLine, prepareFolder, readIfExists, readJson, writeAtomic, writeJson } from './files.ts';
 import { LastDrill } from './last-drill.ts';
 import { LastHealthy } from './last-healthy.ts';
@@ -69,7 +69,7 @@ export class ClusterState {
   readonly acceptedWarnings: AcceptedWarnings;
   readonly lastHealthy: LastHealthy;
   readonly lastDrill: LastDrill;
-  readonly copies: CopyAccess;
+  readonly copies: CopySecretFiles;
   readonly notifySecret: NotifySecret;
   /** Planned as if it had been recorded, which happens when the plan is accepted. */
   revocation: { certificates: RevokedCertificate[] } | undefined;
@@ -85,7 +85,7 @@ export class ClusterState {
     this.acceptedWarnings = new AcceptedWarnings(this.#path('accepted-warnings.json'));
     this.lastDrill = new LastDrill(this.#path('last-drill.json'));
     this.lastHealthy = new LastHealthy(this.#path('last-healthy.json'));
-    this.copies = new CopyAccess(this.folder);
+    this.copies = new CopySecretFiles(this.folder);
     this.notifySecret = new NotifySecret(this.folder);
     this.clients = new ClientBundles(this.folder, this.cas, this.clientLog);
   }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { COPY_SECRETS, type CopySecrets } from '../etcd/host-timers.ts';
 import { readIfExists, writeAtomic } from './files.ts';
 
-export class CopyAccess {
+export class CopySecretFiles {
   readonly folder: string;
 
   constructor(clusterFolder: string) {

@@ -6,12 +6,12 @@ import { hideSecrets } from '../base/secrets/hide.ts';
 import { isSecretName } from '../base/secrets/names.ts';
 import { unique } from '../base/unique.ts';
 import { type EffectiveSetting, resolveSettings } from '../etcd/effective-settings.ts';
-import type { FileRecord, HostRecord } from './last-healthy.ts';
+import type { FileRecord, HealthyHost } from './last-healthy.ts';
 
 /** Enough to distinguish files. */
 const SUM_DIGITS = 16;
 
-export function describeHost(facts: HostFacts, at: number): HostRecord {
+export function describeHost(facts: HostFacts, at: number): HealthyHost {
   const { clock, kernel, openssl, os, resolves, bootedAt } = facts;
   const running = findMember(facts);
   const versions = { etcd: running?.etcd.version ?? facts.etcd?.version, openssl, kernel, system: os.name };
@@ -55,7 +55,7 @@ function findMember(facts: HostFacts): { etcd: EtcdProcess; settings: EffectiveS
   return undefined;
 }
 
-function describeFiles({ files, dataDirs }: HostFacts): HostRecord['files'] {
+function describeFiles({ files, dataDirs }: HostFacts): HealthyHost['files'] {
   const found = Object.values(files)
     // /run is empty after each boot.
     .filter(({ path, kind }) => (kind === 'file' || kind === 'folder') && !path.startsWith('/run/'))

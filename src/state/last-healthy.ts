@@ -43,7 +43,7 @@ const schema = z.object({
 });
 
 export type FileRecord = z.infer<typeof fileRecord>;
-export type HostRecord = z.infer<typeof hostRecord>;
+export type HealthyHost = z.infer<typeof hostRecord>;
 export type HealthyCluster = z.infer<typeof schema>;
 
 /** A pane samples every second, and a timer may do so every minute. */

@@ -34,7 +34,7 @@ export class OperationsFile {
   async begin(operation: UnfinishedOperation): Promise<void> {
     const present = await this.read();
     if (present.some(({ kind, command }) => kind === operation.kind && command === operation.command)) return;
-    await this.#save([...present.filter((each) => !concernsSame(each, operation)), operation]);
+    await this.#save([...present.filter((each) => !hasSameSubject(each, operation)), operation]);
   }
 
   async end(isOver: (operation: UnfinishedOperation) => boolean): Promise<void> {
@@ -66,7 +66,7 @@ export class OperationsFile {
 
 type Subject = Pick<UnfinishedOperation, 'kind' | 'members' | 'decided'>;
 
-export const concernsSame = (one: Subject, other: Subject): boolean =>
+export const hasSameSubject = (one: Subject, other: Subject): boolean =>
   one.kind === other.kind &&
   one.decided.client === other.decided.client &&
   (one.kind !== 'members' || one.members.some((name) => other.members.includes(name)));

@@ -252,7 +252,7 @@ const readResponse: Read = (bytes) =>
 const INDEX = 'requests/index.json';
 const README = 'requests/README.txt';
 /** The first match applies. The CA's certificate is written last, since it marks the folder as a cluster. */
-const TRAVELLING: readonly (readonly [RegExp, Read])[] = [
+const PACKED_FILES: readonly (readonly [RegExp, Read])[] = [
   [/^cluster\.json$/, json(getRecordSchema)],
   [/^operations\.json$/, json(getOperationsSchema)],
   [/^issued\.json$/, json(() => z.record(word, z.object({ certificatePem, keySha256: sha256, imported: isSet })))],
@@ -280,7 +280,7 @@ const TRAVELLING: readonly (readonly [RegExp, Read])[] = [
   [/^ca\.pem$/, CERTIFICATES],
 ];
 
-const findRule = (path: string): number => TRAVELLING.findIndex(([pattern]) => pattern.test(path));
+const findRule = (path: string): number => PACKED_FILES.findIndex(([pattern]) => pattern.test(path));
 
 /**
  * The files to pack or import, in the order in which they must be written.
@@ -301,7 +301,7 @@ export function selectFiles(files: StateFiles, cluster: string, source: string):
 
 function readFileOf(files: StateFiles, path: string, cluster: string, source: string): Buffer | string | undefined {
   try {
-    return TRAVELLING[findRule(path)]?.[1](files[path] ?? Buffer.of(), cluster);
+    return PACKED_FILES[findRule(path)]?.[1](files[path] ?? Buffer.of(), cluster);
   } catch (cause) {
     throw new WizardError('bad-input', t`${path} in ${cleanLine(source)} is damaged.`, {
       why: t`It is not what etcd-wizard writes. Nothing was changed.`,

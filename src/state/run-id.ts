@@ -29,7 +29,7 @@ export async function createRunId(
   pid: number,
   isAlive: (pid: number) => boolean = isProcessAlive,
 ): Promise<RunId> {
-  const own = sha256(`${await machineNumber(stateFolder)} ${machine}`).slice(0, 16);
+  const own = sha256(`${await readMachineNumber(stateFolder)} ${machine}`).slice(0, 16);
   return {
     id: `${own}.${pid}.${randomBytes(6).toString('hex')}`,
     hasEnded(id) {
@@ -39,7 +39,7 @@ export async function createRunId(
   };
 }
 
-async function machineNumber(stateFolder: string): Promise<string> {
+async function readMachineNumber(stateFolder: string): Promise<string> {
   const path = join(stateFolder, 'machine-number');
   const known = await readIfExists(path);
   if (known !== undefined && known !== '') return known.trim();

@@ -18,7 +18,7 @@ import { expandHome } from './paths.ts';
  */
 export async function readSecretFile(path: string): Promise<string> {
   const [line = ''] = (await readPrivateFile(path)).split(/\r?\n/, 1);
-  if (line === '') throw bad(path, t`Its first line is empty.`);
+  if (line === '') throw createFileError(path, t`Its first line is empty.`);
   registerSecret(line);
   return line;
 }
@@ -37,14 +37,14 @@ export async function readPrivateFile(named: string): Promise<string> {
         next: [PUT_IN_FILE],
       });
     }
-    throw bad(path, explainFileError(cause).why, [`ls -l ${quote(path)}`]);
+    throw createFileError(path, explainFileError(cause).why, [`ls -l ${quote(path)}`]);
   });
   try {
     // Like ssh with private keys, refuses a file that others can read. Pipes (`<(pass …)`) are exempt.
     const stats = await handle.stat();
-    if (stats.isDirectory()) throw bad(path, t`It is a folder.`);
+    if (stats.isDirectory()) throw createFileError(path, t`It is a folder.`);
     if (stats.isFile() && isOpenToOthers(stats.mode))
-      throw bad(path, t`Other users of this machine may read it.`, [`chmod 600 ${quote(path)}`]);
+      throw createFileError(path, t`Other users of this machine may read it.`, [`chmod 600 ${quote(path)}`]);
     return decodeText(await handle.readFile());
   } finally {
     await handle.close();
@@ -52,5 +52,5 @@ export async function readPrivateFile(named: string): Promise<string> {
 }
 
 const PUT_IN_FILE = t`Put the secret on the first line of a file that only you may read (chmod 600).`;
-const bad = (path: string, why: string, next = [PUT_IN_FILE]) =>
+const createFileError = (path: string, why: string, next = [PUT_IN_FILE]) =>
   new WizardError('bad-input', t`The secret file ${path} cannot be used.`, { why, next });

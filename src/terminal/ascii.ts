@@ -1,7 +1,7 @@
 /** Replacements for terminals that only show ASCII, such as a serial console or LANG=C. */
 
 /** ASCII replacements for symbols. Each has the same width, so that columns stay aligned. */
-const STAND_INS: readonly (readonly [ascii: string, symbols: string])[] = [
+const REPLACEMENTS: readonly (readonly [ascii: string, symbols: string])[] = [
   ['"', '«»„“”'],
   ["'", '’‘'],
   ['-', '–—−─'],
@@ -21,7 +21,7 @@ const STAND_INS: readonly (readonly [ascii: string, symbols: string])[] = [
   ...[...'▁▂▃▄▅▆▇█░'].map((bar, height) => ['_.,-=+*#.'[height] ?? '', bar] as const),
   ...[...'⠋⠙⠸⠴⠦⠇'].map((frame, turn) => ['|/-\\|/'[turn] ?? '', frame] as const),
 ];
-const ASCII = new Map(STAND_INS.flatMap(([ascii, symbols]) => [...symbols].map((symbol) => [symbol, ascii])));
+const ASCII = new Map(REPLACEMENTS.flatMap(([ascii, symbols]) => [...symbols].map((symbol) => [symbol, ascii])));
 const OURS = new RegExp(`[${[...ASCII.keys()].join('')}]`, 'g');
 
 /** Replaces only the program's own symbols. Letters in user data stay as they are. */

@@ -66,12 +66,12 @@ const KeyContext = createContext<Set<KeyListener>>(new Set());
 const ESCAPE_DELAY = 40;
 
 /** Up to this many characters in one chunk are fast typing. More is a paste, which never triggers commands. */
-const FAST_FINGERS = 4;
+const MAX_TYPED_CHARACTERS = 4;
 
 function splitKeys(key: Key): Key[] {
   if (key.name !== 'text') return [key];
   const characters = [...key.text];
-  return characters.length > FAST_FINGERS ? [key] : characters.map((text) => ({ name: 'text', text }));
+  return characters.length > MAX_TYPED_CHARACTERS ? [key] : characters.map((text) => ({ name: 'text', text }));
 }
 
 /** Provides the terminal and its keys to the tree. Every app and test needs it at the root. */

@@ -143,7 +143,7 @@ const width = (line: string): number => displayWidth(line.replace(STYLE, ''));
 /** Expects the cursor at the beginning of the line. */
 function replaceLine(before: string | undefined, line: string): string {
   if (before === undefined) return line;
-  const [same, rest] = commonBeginning(before, line);
+  const [same, rest] = skipCommonPrefix(before, line);
   // Erasing after a full line would delete its last character. A line that became shorter cannot be full.
   const erase = width(line) < width(before) ? `${CSI}K` : '';
   return `${same > 0 ? `${CSI}${same}C` : ''}${rest}${erase}`;
@@ -153,7 +153,7 @@ function replaceLine(before: string | undefined, line: string): string {
  * Skips equal cells at the beginning of both lines. Stops at the first style or character that is not ASCII.
  * @returns the number of cells to skip and the text to write after them
  */
-function commonBeginning(before: string, line: string): [number, string] {
+function skipCommonPrefix(before: string, line: string): [number, string] {
   let same = 0;
   while (same < line.length && line[same] === before[same] && isPlain(line.charCodeAt(same))) same++;
   // The escape sequence for a shorter skip is longer than the skipped text.

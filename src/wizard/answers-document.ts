@@ -1,8 +1,8 @@
 /** Writes answers in the format that {@link fillWizard} of answers-file.ts reads back. */
 import { toProfileHost } from './hosts.ts';
 import { ANSWERABLE_QUESTIONS } from './preset-answers.ts';
+import { listAskedQuestions } from './sequence.ts';
 import type { Answers, Question } from './types.ts';
-import { listAskedQuestions } from './way.ts';
 
 /** Includes every question that these answers lead to, in the order of asking. */
 export function buildAnswersDocument(answers: Answers): Record<string, unknown> {

@@ -14,6 +14,7 @@ import {
 import { MULTI_VALUE_KINDS } from './questions/common.ts';
 import { QUESTIONS } from './questions.ts';
 import { getFieldText, getMessage, reduce, startWizard, toDraft } from './reducer.ts';
+import { listAskedQuestions } from './sequence.ts';
 import type {
   CaFacts,
   DownloadCheck,
@@ -24,7 +25,6 @@ import type {
   WizardDraft,
   WizardState,
 } from './types.ts';
-import { listAskedQuestions } from './way.ts';
 
 export interface FilledWizard {
   /** At the review, or at the first question without an answer. */
@@ -150,11 +150,11 @@ function applyDnsNames(state: WizardState, value: unknown, where: string): Attem
 async function inspectNamedCa(
   after: WizardState,
   before: WizardState,
-  lookAtCa: WizardLookups['inspectCa'],
+  inspectCa: WizardLookups['inspectCa'],
 ): Promise<{ state: WizardState; warning?: string }> {
   const file = after.answers.caFile;
-  if (file === undefined || file === before.answers.caFile || lookAtCa === undefined) return { state: after };
-  const state = reduce(after, { type: 'seenCa', file, ca: await lookAtCa(file) });
+  if (file === undefined || file === before.answers.caFile || inspectCa === undefined) return { state: after };
+  const state = reduce(after, { type: 'seenCa', file, ca: await inspectCa(file) });
   const warning = getMessage({ ...state, current: before.current });
   return { state, ...(warning !== undefined && { warning }) };
 }

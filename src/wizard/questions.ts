@@ -10,9 +10,9 @@ import { HOSTS } from './questions/hosts.ts';
 import { INSTALL } from './questions/install.ts';
 import { NAMES } from './questions/names.ts';
 import { VAULT } from './questions/vault.ts';
-import type { Question, Step } from './types.ts';
+import type { Question, WizardStep } from './types.ts';
 
-export const STEPS: readonly Step[] = [
+export const STEPS: readonly WizardStep[] = [
   { id: 'cluster', title: t`Cluster`, questions: CLUSTER },
   { id: 'hosts', title: t`Hosts`, questions: HOSTS },
   { id: 'names', title: t`Names`, questions: NAMES },

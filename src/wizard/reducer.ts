@@ -8,16 +8,16 @@ import { getProbeKey } from './hosts.ts';
 import { listChosen } from './multi-select.ts';
 import { normalizeAnswer } from './questions/common.ts';
 import { QUESTIONS } from './questions.ts';
-import type { Answers, Question, QuestionId, WizardAction, WizardContext, WizardDraft, WizardState } from './types.ts';
 import {
   acceptDefaults,
   applyOnlyChoices,
   findQuestion,
   isAsked,
   listAskedQuestions,
-  listWay,
+  listSequence,
   needsUser,
-} from './way.ts';
+} from './sequence.ts';
+import type { Answers, Question, QuestionId, WizardAction, WizardContext, WizardDraft, WizardState } from './types.ts';
 
 /** Starts a new wizard or continues a draft. */
 export function startWizard(context: WizardContext = { takenNames: [] }, draft?: WizardDraft): WizardState {
@@ -106,14 +106,14 @@ function forward(state: WizardState): WizardState {
     const open = isAside(state) ? undefined : findOpenQuestion(state);
     return open === undefined ? endEdit(state) : { ...state, current: open.id };
   }
-  const way = listWay(state);
-  const at = way.findIndex((each) => each.id === state.current);
-  const next = at < 0 ? findNew(way, state) : way[at + 1];
+  const sequence = listSequence(state);
+  const at = sequence.findIndex((each) => each.id === state.current);
+  const next = at < 0 ? findNew(sequence, state) : sequence[at + 1];
   return next === undefined ? finish(state) : { ...state, current: next.id };
 }
 
-const findNew = (way: readonly Question[], { answered }: WizardState): Question | undefined =>
-  way.find(({ id, kind }) => kind !== 'review' && !answered.includes(id));
+const findNew = (sequence: readonly Question[], { answered }: WizardState): Question | undefined =>
+  sequence.find(({ id, kind }) => kind !== 'review' && !answered.includes(id));
 
 /** From the review or another page. Opening the review itself is not an edit. */
 function openQuestion({ origin: _before, ...state }: WizardState, id: QuestionId): WizardState {
@@ -139,9 +139,9 @@ function back(state: WizardState): WizardState {
   if (state.editing && isGuided) return state.answers.hosts === undefined ? plain : endEdit(plain);
   // Neither has a review with open questions.
   if (state.editing && findOpenQuestion(state) === undefined) return endEdit(plain);
-  const way = listWay(state);
-  const at = way.findIndex((each) => each.id === state.current);
-  const before = at < 0 ? (findNew(way, state) ?? way.at(-1)) : way[at - 1];
+  const sequence = listSequence(state);
+  const at = sequence.findIndex((each) => each.id === state.current);
+  const before = at < 0 ? (findNew(sequence, state) ?? sequence.at(-1)) : sequence[at - 1];
   return before === undefined ? plain : { ...plain, current: before.id };
 }
 

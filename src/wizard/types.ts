@@ -11,7 +11,7 @@ import type { ListResult } from './host-lists/types.ts';
 
 export type StepId = 'cluster' | 'hosts' | 'names' | 'authority' | 'certificates' | 'install' | 'review';
 
-export interface Step {
+export interface WizardStep {
   id: StepId;
   /** A word or two for the progress bar. */
   title: string;

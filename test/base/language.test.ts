@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { chooseLanguage, loadCatalogue } from '../../src/base/choose-language.ts';
 import { formatCount } from '../../src/base/format.ts';
-import { getLanguage, getLocale, setLanguage, speakMeanwhile, t } from '../../src/base/language.ts';
+import { getLanguage, getLocale, setLanguage, t, withLanguage } from '../../src/base/language.ts';
 import { pretendPlatform } from '../setup/platform.ts';
 
 afterEach(() => setLanguage('en'));
@@ -21,16 +21,16 @@ describe('a translated text', () => {
   it('can be in the language of a host for once', () => {
     setLanguage('fr', { 'Host {0}': 'Hôte {0}' });
     const render = () => t`Host ${'pi1'}`;
-    expect(speakMeanwhile('ru', { 'Host {0}': 'Узел {0}' }, render)).toBe('Узел pi1');
-    expect(speakMeanwhile('en', undefined, render)).toBe('Host pi1');
+    expect(withLanguage('ru', { 'Host {0}': 'Узел {0}' }, render)).toBe('Узел pi1');
+    expect(withLanguage('en', undefined, render)).toBe('Host pi1');
     expect([getLanguage(), render()]).toEqual(['fr', 'Hôte pi1']);
   });
 
   it('loses blanks between Chinese words, in Chinese only', () => {
     const catalogue = { 'Host {0}': '主机 {0}' };
     const render = () => [t`Host ${'厨房'}`, t`Host ${'pi1'}`].join();
-    expect(speakMeanwhile('zh', catalogue, render)).toBe('主机厨房,主机 pi1');
-    expect(speakMeanwhile('fr', catalogue, render)).toBe('主机 厨房,主机 pi1');
+    expect(withLanguage('zh', catalogue, render)).toBe('主机厨房,主机 pi1');
+    expect(withLanguage('fr', catalogue, render)).toBe('主机 厨房,主机 pi1');
   });
 
   it('stays English where the catalogue lacks it', () => {
@@ -76,7 +76,7 @@ describe('the language', () => {
   });
 
   it('decides the locale of dates, which is British for English', () => {
-    expect([getLocale(), speakMeanwhile('fr', {}, getLocale)]).toEqual(['en-GB', 'fr']);
+    expect([getLocale(), withLanguage('fr', {}, getLocale)]).toEqual(['en-GB', 'fr']);
   });
 
   it('is English in pipes and in JSON, which scripts read', () => {

@@ -1,16 +1,16 @@
 /** From the fields of a notification service to the profile's entry, and back. */
 import { expect, it } from 'vitest';
 import { findWrongField, listWays } from '../../components/features/alerts/services.ts';
-import type { NotifyService, NotifyWay } from '../../src/profile/notify-services.ts';
+import type { NotifyDestination, NotifyService } from '../../src/profile/notify-services.ts';
 
-const getWay = (service: NotifyService, present?: NotifyWay) =>
+const getWay = (service: NotifyService, present?: NotifyDestination) =>
   listWays('lab', present).find((each) => each.service === service) ?? expect.unreachable();
-const listValues = (service: NotifyService, present?: NotifyWay) =>
+const listValues = (service: NotifyService, present?: NotifyDestination) =>
   getWay(service, present).fields.map(({ value }) => value);
 
 const MAIL = { to: 'mail:me@example.org', server: 'smtps://smtp.example.org' };
 
-it.each<[NotifyService, typed: string[], NotifyWay, shown?: string[]]>([
+it.each<[NotifyService, typed: string[], NotifyDestination, shown?: string[]]>([
   ['ntfy', ['lab-1', 'https://ntfy.home//'], { to: 'ntfy:https://ntfy.home/lab-1' }, ['lab-1', 'https://ntfy.home']],
   ['mail', ['me@example.org', 'smtp.example.org', ''], MAIL, ['me@example.org', MAIL.server, '']],
   [

@@ -4,8 +4,8 @@ import { vi } from 'vitest';
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import { Wizard } from '../../components/screens/wizard/wizard.tsx';
 import { startWizard, toDraft } from '../../src/wizard/reducer.ts';
+import { listAskedQuestions } from '../../src/wizard/sequence.ts';
 import type { Answers, QuestionId } from '../../src/wizard/types.ts';
-import { listAskedQuestions } from '../../src/wizard/way.ts';
 import { type FakeOptions, fakeServices } from '../terminal/fixtures/services.ts';
 import { type Drawing, draw } from './draw.tsx';
 

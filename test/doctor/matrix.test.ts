@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { speakMeanwhile } from '../../src/base/language.ts';
+import { withLanguage } from '../../src/base/language.ts';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import type { DialEvidence, Evidence } from '../../src/doctor/evidence.ts';
 import { buildMatrices, countFailures, type Matrix } from '../../src/doctor/report/matrix.ts';
@@ -199,5 +199,5 @@ describe('certificates that are verified without a connection', () => {
 it('a silent port is not blamed on a certificate in another language', () => {
   const dials = [dial('controller', 'pi1', { stage: 'tls', plain: 'silent' })];
   const findings = [finding('certificate-expired', ['pi1'])];
-  expect(speakMeanwhile('fr', { silent: 'muet' }, () => wordOf(dials, findings))).toBe('muet');
+  expect(withLanguage('fr', { silent: 'muet' }, () => wordOf(dials, findings))).toBe('muet');
 });

@@ -14,7 +14,7 @@ vi.mock('../../src/hosts/facts.ts', () => ({
   gatherFacts: async ({ host }: Transport, questions: object) => inspect(host, questions),
 }));
 vi.mock('../../src/health/stored-keys.ts', () => ({ countStoredKeys: async () => 0 }));
-vi.mock('../../src/health/reach.ts', () => ({ dialMatrix: async () => [] }));
+vi.mock('../../src/health/connectivity.ts', () => ({ dialMatrix: async () => [] }));
 
 const { input } = newWorld();
 const { profile } = input;

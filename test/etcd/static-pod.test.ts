@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readClusterName } from '../../src/etcd/render.ts';
 import { parseFlagVariables } from '../../src/etcd/setting.ts';
-import { imageVersion } from '../../src/profile/names.ts';
+import { parseImageVersion } from '../../src/profile/names.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { readStaticPodPath, renderKubeletConfig, renderKubeletDropIn } from '../../src/runtimes/static-pod/kubelet.ts';
 import { getEtcdImage, readStaticPod, renderStaticPod } from '../../src/runtimes/static-pod/manifest.ts';
@@ -249,7 +249,7 @@ describe('an etcd container', () => {
     ['etcd:latest', undefined],
     ['etcd', undefined],
   ])('has a version if its image’s tag has one: %s is %s', (image, version) =>
-    expect(imageVersion(image)).toBe(version),
+    expect(parseImageVersion(image)).toBe(version),
   );
 
   it('has its flags read as variables, except flags whose value is a separate word', () => {

@@ -2,15 +2,15 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
-import { type Menu, type MenuEntry, runHealthPrompt, runMenu } from '../../src/frontends/plain/menu.ts';
+import { type Menu, type PlainMenuEntry, runHealthPrompt, runMenu } from '../../src/frontends/plain/menu.ts';
 import { createPrompter } from '../../src/frontends/plain/prompter.ts';
 import { livingSource } from '../terminal/fixtures/health.ts';
 import { scripted } from './scripted.ts';
 
 /** Walks a menu of three; what was run, in order. */
-async function walk(answers: readonly string[], more: MenuEntry[] = []) {
+async function walk(answers: readonly string[], more: PlainMenuEntry[] = []) {
   const ran: string[] = [];
-  const does = (label: string): MenuEntry => ({ label, run: async () => void ran.push(label) });
+  const does = (label: string): PlainMenuEntry => ({ label, run: async () => void ran.push(label) });
   const inner: Menu = { title: 'homelab', entries: () => [does('health'), does('replay')] };
   const { prompter, transcript } = scripted(answers);
   let shown = 0;
@@ -60,7 +60,10 @@ describe('the menu', () => {
 
   it('lists its entries again on "?", and those of a long menu only then', async () => {
     const entries = () => [{ label: 'a symptom', run: async () => {} }];
-    const symptoms: MenuEntry = { label: 'symptoms', menu: { title: 'What do you see?', isListedOnce: true, entries } };
+    const symptoms: PlainMenuEntry = {
+      label: 'symptoms',
+      menu: { title: 'What do you see?', isListedOnce: true, entries },
+    };
     const { transcript } = await walk(['symptoms', '1', '1', '?', '<', 'q'], [symptoms]);
     expect(transcript.match(/1\. a symptom/g)).toHaveLength(2);
     expect(transcript.match(/What do you see\? \(\? lists the lines again\)/g)).toHaveLength(2);
@@ -68,7 +71,7 @@ describe('the menu', () => {
   });
 
   it('reports a failed entry with the next steps and continues', async () => {
-    const fails: MenuEntry = {
+    const fails: PlainMenuEntry = {
       label: 'fails',
       run: () =>
         Promise.reject(new WizardError('connect', 'pi1 does not answer.', { next: ['etcd-wizard plan homelab'] })),
@@ -80,7 +83,7 @@ describe('the menu', () => {
   });
 
   it('ends when an entry is interrupted', async () => {
-    const stops: MenuEntry = {
+    const stops: PlainMenuEntry = {
       label: 'stops',
       run: () => Promise.reject(new WizardError('interrupted', 'Interrupted.')),
     };
@@ -92,7 +95,7 @@ describe('the menu', () => {
     const deleteIt = async () => {
       there = false;
     };
-    const gone: MenuEntry = {
+    const gone: PlainMenuEntry = {
       label: 'lab',
       menu: {
         title: 'lab',

@@ -1,6 +1,6 @@
 /** The CA questions in plain-text mode: the exact lines that a user reads and types. */
 import { describe, expect, it } from 'vitest';
-import { plainWizard } from '../../src/frontends/plain/wizard.ts';
+import { askWizardQuestions } from '../../src/frontends/plain/wizard.ts';
 import type { PlainWizardOptions } from '../../src/frontends/plain/wizard-options.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
 import type { CaFacts, FoundCa } from '../../src/wizard/types.ts';
@@ -118,7 +118,7 @@ describe('Vault in the plain wizard', () => {
       answered: ['vaultMount' as const],
       typed: {},
     };
-    await plainWizard(prompter, { ...WIZARD, draft });
+    await askWizardQuestions(prompter, { ...WIZARD, draft });
     expect(transcript.join('\n')).toContain('[p\\x1b[31m]> ');
     expect(transcript.join('\n')).not.toContain('\x1b');
   });

@@ -1,6 +1,6 @@
 /** Hosts and certificate names in plain-text mode: the exact lines that a user reads and types. */
 import { expect, it } from 'vitest';
-import { plainWizard } from '../../src/frontends/plain/wizard.ts';
+import { askWizardQuestions } from '../../src/frontends/plain/wizard.ts';
 import { answerByQuestion, scripted, WIZARD, walkWizard } from './scripted.ts';
 
 it('the plain wizard imports hosts by number, resolves names, sets zones, repeats tests and moves hosts', async () => {
@@ -46,7 +46,7 @@ it('the plain wizard offers rejected text for correction until it is confirmed u
     offered.push(`${prompt}${mend}`);
     return text(prompt, mend);
   };
-  await plainWizard(prompter, { ...WIZARD, resolveNames: async () => ({ nowhere: [] }) });
+  await askWizardQuestions(prompter, { ...WIZARD, resolveNames: async () => ({ nowhere: [] }) });
   expect(offered.filter((each) => each.startsWith('[homelab]'))).toEqual([
     '[homelab]> ',
     '[homelab]> My Lab',

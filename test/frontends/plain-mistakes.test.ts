@@ -1,7 +1,7 @@
 /** The plain wizard after wrong answers, and with what only some computers find. */
 import { expect, it, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
-import { plainWizard } from '../../src/frontends/plain/wizard.ts';
+import { askWizardQuestions } from '../../src/frontends/plain/wizard.ts';
 import type { WizardDraft } from '../../src/wizard/types.ts';
 import { answerByQuestion, scripted, WIZARD, walkWizard } from './scripted.ts';
 
@@ -22,13 +22,13 @@ it('asks again after a number that is not in the list', async () => {
 it('reads the other lines of a pasted list as hosts', async () => {
   const { prompter } = scripted(answerByQuestion({ hosts: '[etcd]' }));
   prompter.takePasted = () => ['pi1 ansible_host=10.0.11.1', 'pi2 ansible_host=10.0.21.1'];
-  expect((await plainWizard(prompter, WIZARD))?.hosts?.map(({ name }) => name)).toEqual(['pi1', 'pi2']);
+  expect((await askWizardQuestions(prompter, WIZARD))?.hosts?.map(({ name }) => name)).toEqual(['pi1', 'pi2']);
 });
 
 it('starts over if the draft is not wanted', async () => {
   const { prompter } = scripted(answerByQuestion({ hosts }));
   prompter.confirm = async () => false;
-  expect((await plainWizard(prompter, { ...WIZARD, draft: DRAFT }))?.name).toBe('homelab');
+  expect((await askWizardQuestions(prompter, { ...WIZARD, draft: DRAFT }))?.name).toBe('homelab');
 });
 
 it.each([
@@ -40,7 +40,7 @@ it.each([
   const { prompter, transcript } = scripted(() => {
     throw error;
   });
-  await expect(plainWizard(prompter, { ...WIZARD, preset })).rejects.toBe(error);
+  await expect(askWizardQuestions(prompter, { ...WIZARD, preset })).rejects.toBe(error);
   expect(transcript.includes('Your answers are kept: etcd-wizard new continues with them.')).toBe(isSaid);
 });
 
@@ -62,7 +62,7 @@ it('names the draft that it offers, and keeps drafts only until the last answer'
   const { prompter, transcript } = scripted(answerByQuestion({ hosts, review: 'Y' }));
   prompter.confirm = async () => true;
   const saveDraft = vi.fn<typeof WIZARD.saveDraft>(async () => {});
-  await plainWizard(prompter, { ...WIZARD, draft: DRAFT, saveDraft });
+  await askWizardQuestions(prompter, { ...WIZARD, draft: DRAFT, saveDraft });
   expect(transcript.slice(0, 2)).toEqual(['A new cluster "attic" is not finished yet.', 'New cluster']);
   expect(saveDraft.mock.lastCall?.[0]?.current).toBe('review');
 });
@@ -73,7 +73,7 @@ it('fails if a draft cannot be saved', async () => {
 
 it('leaves the review on a capital Q, and says that the answers are kept', async () => {
   const { prompter, transcript } = scripted(answerByQuestion({ hosts, review: 'Q' }));
-  expect(await plainWizard(prompter, WIZARD)).toBeUndefined();
+  expect(await askWizardQuestions(prompter, WIZARD)).toBeUndefined();
   expect(transcript.at(-1)).toBe('Your answers are kept: etcd-wizard new continues with them.');
 });
 

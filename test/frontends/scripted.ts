@@ -1,6 +1,6 @@
 /** A prompter with preset answers that records a transcript, and the plain wizard answered by question. */
 import { matchChoice, type Prompter } from '../../src/frontends/plain/prompter.ts';
-import { plainWizard } from '../../src/frontends/plain/wizard.ts';
+import { askWizardQuestions } from '../../src/frontends/plain/wizard.ts';
 import type { PlainWizardOptions } from '../../src/frontends/plain/wizard-options.ts';
 import { QUESTIONS } from '../../src/wizard/questions.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
@@ -106,7 +106,7 @@ export const WIZARD: PlainWizardOptions = {
 /** Answers the wizard. @returns the profile it makes, and what a user sees and types */
 export async function walkWizard(answers: PlainAnswers, options: Partial<PlainWizardOptions> = {}) {
   const { prompter, transcript, answered } = scripted(answerByQuestion(answers));
-  const given = await plainWizard(prompter, { ...WIZARD, ...options });
+  const given = await askWizardQuestions(prompter, { ...WIZARD, ...options });
   if (given === undefined) throw new Error('left');
   return { profile: buildProfile(given), transcript, answered, text: transcript.join('\n') };
 }

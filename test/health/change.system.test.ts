@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { setUsers } from '../../src/engine/apply/users.ts';
 import type { ApplyContext } from '../../src/engine/options.ts';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
-import { etcdFailure, httpFailure } from '../../src/etcd-client/failure.ts';
+import { createEtcdError, createHttpError } from '../../src/etcd-client/failure.ts';
 import { GrpcConnection } from '../../src/etcd-client/grpc.ts';
 import { readUsers } from '../../src/etcd-client/users.ts';
 import { MEMBER_STEPS } from '../../src/features/members/steps.ts';
@@ -37,7 +37,9 @@ function inject(fault: Fault): void {
     if (!CHANGES.test(path)) return send();
     if (!seen.has(path)) {
       seen.set(path, await fault(() => call.apply(client, args)));
-      throw seen.size % 2 ? httpFailure({ code: 'ETIMEDOUT' }, 'm1') : etcdFailure(14, 'etcdserver: leader changed');
+      throw seen.size % 2
+        ? createHttpError({ code: 'ETIMEDOUT' }, 'm1')
+        : createEtcdError(14, 'etcdserver: leader changed');
     }
     await seen.get(path)?.();
     seen.set(path, undefined);
@@ -95,7 +97,7 @@ describe.skipIf(binary === undefined)('a change', () => {
   });
 
   it('that is never answered is reported as unknown, not as failed', async () => {
-    const attempt = () => Promise.reject(etcdFailure(14, 'etcdserver: request timed out'));
+    const attempt = () => Promise.reject(createEtcdError(14, 'etcdserver: request timed out'));
     const error = await changeCluster(cluster, attempt, { retryMs: 0 }).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(UnknownOutcomeError);
     expect(String(error)).toContain('request timed out; the change may or may not have been applied');

@@ -1,7 +1,7 @@
 /** Addresses, and fake connections that come late or answer in another protocol. */
 import { Duplex } from 'node:stream';
 import { expect, it } from 'vitest';
-import { firstBytes, guessProtocol, openTcp, parseAddress, TIMEOUTS } from '../../src/etcd-client/connect.ts';
+import { guessProtocol, openTcp, parseAddress, readFirstBytes, TIMEOUTS } from '../../src/etcd-client/connect.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { DialError } from '../../src/hosts/transport.ts';
 import { makeAuthority } from './cluster.ts';
@@ -84,6 +84,6 @@ it.each([
   [undefined, 1, 'silent'],
 ])('reads the first bytes %j, of which %i are wanted, and closes: %s', async (answer, wanted, ended) => {
   const raw = answer ? fakeConnection(answer) : new Duplex({ read() {}, write() {} });
-  expect(await firstBytes(raw, '?', answer ? 5000 : 1, wanted)).toEqual({ said: Buffer.from(answer ?? ''), ended });
+  expect(await readFirstBytes(raw, '?', answer ? 5000 : 1, wanted)).toEqual({ said: Buffer.from(answer ?? ''), ended });
   expect(raw.destroyed).toBe(true);
 });

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { lookPastElection } from '../../src/health/election.ts';
+import { pollPastElection } from '../../src/health/election.ts';
 
 it('looks again while a leader is elected', async () => {
   const seen = ['electing', 'electing', 'elected', 'later'];
   expect(
-    await lookPastElection(
+    await pollPastElection(
       async () => seen.shift(),
       (state) => state === 'electing',
     ),
@@ -16,7 +16,7 @@ it('gives up after six looks in three seconds', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 }).setTimerTickMode('nextTimerAsync');
   onTestFinished(() => void vi.useRealTimers());
   const times: number[] = [];
-  await lookPastElection(
+  await pollPastElection(
     async () => times.push(Date.now()),
     () => true,
   );

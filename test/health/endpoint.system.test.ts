@@ -8,7 +8,7 @@ import { Duplex } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
 import { EndpointError } from '../../src/etcd-client/failure.ts';
-import { checkIdentity } from '../../src/etcd-client/identity.ts';
+import { checkHostname } from '../../src/etcd-client/identity.ts';
 import { sampleEndpoint } from '../../src/health/sample.ts';
 import type { Sample } from '../../src/health/types.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';
@@ -218,8 +218,8 @@ describe('EndpointClient', () => {
 
   it('matches the IPv6 address of a certificate in any notation', async () => {
     const certificate = new X509Certificate((await pki.leaf('six', { san: 'IP:fd00::1' })).cert);
-    expect(checkIdentity(certificate, 'fd00:0:0::1')).toBeUndefined();
-    expect(checkIdentity(certificate, 'fd00::2')?.message).toMatch(/not fd00::2/);
+    expect(checkHostname(certificate, 'fd00:0:0::1')).toBeUndefined();
+    expect(checkHostname(certificate, 'fd00::2')?.message).toMatch(/not fd00::2/);
   });
 
   describe('with a certificate chain', () => {

@@ -1,18 +1,18 @@
 /** Turns error codes of Node and OpenSSL into failures with a message; covers the TLS alerts of Go 1.19 to 1.26. */
 import { describe, expect, it, vi } from 'vitest';
 import {
-  credentialsFailure,
-  etcdFailure,
-  httpFailure,
-  tcpFailure,
-  tlsFailure,
-  verdictFailure,
+  createCredentialsError,
+  createEtcdError,
+  createHttpError,
+  createTcpError,
+  createTlsError,
+  createVerifyError,
 } from '../../src/etcd-client/failure.ts';
 import { DialError } from '../../src/hosts/transport.ts';
 
 const coded = (code: string) => Object.assign(new Error('raw words'), { code });
 
-describe('tlsFailure', () => {
+describe('createTlsError', () => {
   const withOne = { host: 'pi1', clientCertificate: true, finished: true };
   it.each<[string, string, RegExp]>([
     ['ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE', 'client-certificate', /without saying why/],
@@ -30,27 +30,27 @@ describe('tlsFailure', () => {
     ['ECONNRESET', 'client-certificate', /right after the handshake/],
     ['ERR_SSL_SOMETHING_NEW', 'handshake', /raw words/],
   ])('explains %s', (code, kind, words) => {
-    const failure = tlsFailure(coded(code), withOne);
+    const failure = createTlsError(coded(code), withOne);
     expect(failure).toMatchObject({ stage: 'tls', kind, code });
     expect(failure.message).toMatch(words);
   });
   it.each(['ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE', 'ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE', 'ECONNRESET'])(
     'explains %s as a missing client certificate if none was sent',
     (code) => {
-      const failure = tlsFailure(coded(code), { ...withOne, clientCertificate: false });
+      const failure = createTlsError(coded(code), { ...withOne, clientCertificate: false });
       expect(failure).toMatchObject({ kind: 'client-certificate', tls: 'refused-by-them' });
       expect(failure.message).toMatch(/wants a client certificate and none was given/);
     },
   );
   it('blames no certificate if the server closes during the handshake', () => {
-    expect(tlsFailure(coded('ECONNRESET'), { ...withOne, finished: false })).toMatchObject({
+    expect(createTlsError(coded('ECONNRESET'), { ...withOne, finished: false })).toMatchObject({
       kind: 'closed',
       tls: 'none',
     });
   });
 });
 
-describe('tcpFailure', () => {
+describe('createTcpError', () => {
   it.each<[what: string, error: unknown, stage: string, kind: string]>([
     ['a refused connection', coded('ECONNREFUSED'), 'tcp', 'refused'],
     ['a timeout', coded('ETIMEDOUT'), 'tcp', 'timeout'],
@@ -63,27 +63,27 @@ describe('tcpFailure', () => {
     ['forbidden SSH forwarding', new DialError('prohibited', ''), 'tcp', 'prohibited'],
     ['any other error', new Error('something'), 'tcp', 'closed'],
   ])('classifies %s', (_what, error, stage, kind) => {
-    expect(tcpFailure(error, 'pi1', 2379)).toMatchObject({ stage, kind });
+    expect(createTcpError(error, 'pi1', 2379)).toMatchObject({ stage, kind });
   });
   it('escapes control characters in the error message', () => {
-    expect(tcpFailure(new Error('\u001b[2Jgone'), 'pi1', 1).message).toContain('\\x1b[2Jgone');
+    expect(createTcpError(new Error('\u001b[2Jgone'), 'pi1', 1).message).toContain('\\x1b[2Jgone');
   });
 });
 
-describe('verdictFailure', () => {
+describe('createVerifyError', () => {
   it.each<[string, RegExp]>([
     ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', /not signed by the CA/],
     ['CERT_SIGNATURE_FAILURE', /same name/],
     ['CERT_NOT_YET_VALID', /not yet valid/],
     ['SOMETHING_NEW', /SOMETHING_NEW/],
   ])('explains %s', (verdict, words) => {
-    const failure = verdictFailure(verdict);
+    const failure = createVerifyError(verdict);
     expect(failure).toMatchObject({ kind: 'server-certificate', tls: 'refused-by-us' });
     expect(failure.message).toMatch(words);
   });
 });
 
-describe('httpFailure', () => {
+describe('createHttpError', () => {
   it.each<[string, string]>([
     ['ETIMEDOUT', 'silent'],
     ['ERR_TOO_LARGE', 'not-etcd'],
@@ -91,34 +91,34 @@ describe('httpFailure', () => {
     ['ERR_NOT_GRPC', 'not-etcd'],
     ['ECONNRESET', 'closed'],
   ])('classifies %s as "%s"', (code, kind) => {
-    expect(httpFailure(coded(code), 'pi1')).toMatchObject({ stage: 'http', kind });
+    expect(createHttpError(coded(code), 'pi1')).toMatchObject({ stage: 'http', kind });
   });
 });
 
-describe('etcdFailure', () => {
+describe('createEtcdError', () => {
   it.each<[number, string, string]>([
     [7, 'etcdserver: permission denied', 'denied'],
     [3, 'etcdserver: user name is empty', 'denied'],
     [3, 'etcdserver: key is not provided', 'etcd'],
     [14, 'etcdserver: no leader', 'etcd'],
   ])('classifies gRPC code %i with "%s" as "%s"', (code, message, kind) => {
-    expect(etcdFailure(code, message)).toMatchObject({ stage: 'etcd', kind });
+    expect(createEtcdError(code, message)).toMatchObject({ stage: 'etcd', kind });
   });
 });
 
-describe('credentialsFailure', () => {
+describe('createCredentialsError', () => {
   it.each<[string, RegExp]>([
     ['ERR_OSSL_X509_KEY_VALUES_MISMATCH', /does not belong/],
     ['ERR_OSSL_BAD_DECRYPT', /encrypted/],
     ['ERR_OSSL_PEM_NO_START_LINE', /not PEM/],
     ['ERR_OSSL_SOMETHING', /cannot be used/],
   ])('explains %s', (code, words) => {
-    expect(credentialsFailure(coded(code)).message).toMatch(words);
+    expect(createCredentialsError(coded(code)).message).toMatch(words);
   });
 });
 
-const tcp = (error: unknown) => tcpFailure(error, 'pi1', 2379);
-const http = (code: string) => httpFailure(coded(code), 'pi1');
+const tcp = (error: unknown) => createTcpError(error, 'pi1', 2379);
+const http = (code: string) => createHttpError(coded(code), 'pi1');
 
 it.each<[Error, string | undefined, string]>([
   [tcp(coded('EAI_AGAIN')), 'EAI_AGAIN', 'the name "pi1" could not be looked up: the DNS server does not answer'],
@@ -135,10 +135,10 @@ it.each<[Error, string | undefined, string]>([
     'the SSH server does not allow forwarding to pi1 port 2379, so nothing was learnt',
   ],
   [tcp(new DialError('closed', 'gone\nmore')), 'closed', 'the connection to pi1 port 2379 failed: gone'],
-  [credentialsFailure(coded('NEW')), 'NEW', 'the CA, the client certificate or its key cannot be used: raw words'],
-  [credentialsFailure('odd'), undefined, 'the CA, the client certificate or its key cannot be used: odd'],
+  [createCredentialsError(coded('NEW')), 'NEW', 'the CA, the client certificate or its key cannot be used: raw words'],
+  [createCredentialsError('odd'), undefined, 'the CA, the client certificate or its key cannot be used: odd'],
   [
-    tlsFailure(coded('ETIMEDOUT'), { host: 'pi1', clientCertificate: true, finished: false }),
+    createTlsError(coded('ETIMEDOUT'), { host: 'pi1', clientCertificate: true, finished: false }),
     'ETIMEDOUT',
     'pi1 accepts connections but does not answer: etcd may be waiting for its peers (no quorum yet), or something else listens there',
   ],
@@ -146,7 +146,7 @@ it.each<[Error, string | undefined, string]>([
   [http('ERR_NOT_GRPC'), 'ERR_NOT_GRPC', 'pi1 answers, but not as etcd’s client port does'],
   [http('HPE_STRICT'), 'HPE_STRICT', 'what answers on pi1 is not an HTTP server, or etcd’s gRPC-only port'],
   [http(''), undefined, 'pi1 closed the connection before it answered'],
-  [etcdFailure(14, 'auth store is busy'), '14', 'etcd says: auth store is busy'],
+  [createEtcdError(14, 'auth store is busy'), '14', 'etcd says: auth store is busy'],
 ])('names host and cause, and keeps the code for the doctor: %$', (failure, code, message) => {
   expect(failure).toMatchObject({ code, message });
 });

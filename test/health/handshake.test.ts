@@ -2,7 +2,7 @@
 import { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { firstBytes, openTls, requireAnswer, secureContextOf, TIMEOUTS } from '../../src/etcd-client/connect.ts';
+import { getSecureContext, openTls, readFirstBytes, requireAnswer, TIMEOUTS } from '../../src/etcd-client/connect.ts';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { inspectCertificate } from '../../src/pki/certificate.ts';
@@ -62,7 +62,7 @@ describe('the certificate of a server', () => {
   ])('is refused for %s without that name, and the connection closed', async (host, getPair, message) => {
     const raw = await (await serve(getPair(), () => {})).dial();
     const chain = ['of the last connection'];
-    await expect(openTls(raw, at(host), secureContextOf(credentials), { ...OPTIONS, chain })).rejects.toMatchObject({
+    await expect(openTls(raw, at(host), getSecureContext(credentials), { ...OPTIONS, chain })).rejects.toMatchObject({
       kind: 'server-certificate',
       message,
     });
@@ -76,7 +76,7 @@ describe('the certificate of a server', () => {
   ])('is only judged for %s where no secrets are sent', async (host, code) => {
     const raw = await (await serve(pair, () => {})).dial();
     const options = { ...OPTIONS, chain: [], tolerant: true };
-    const { socket, refusal } = await openTls(raw, at(host), secureContextOf(credentials), options);
+    const { socket, refusal } = await openTls(raw, at(host), getSecureContext(credentials), options);
     expect([refusal?.code, socket.destroyed]).toEqual([code, false]);
     socket.destroy();
   });
@@ -105,7 +105,7 @@ describe('a server that refuses the client after the handshake', () => {
 
 it('reports a connection that closes during the handshake, without waiting for its timeout', async () => {
   const raw = fakeConnection();
-  const opening = openTls(raw, at('pi1'), secureContextOf(credentials), { ...OPTIONS, chain: [] });
+  const opening = openTls(raw, at('pi1'), getSecureContext(credentials), { ...OPTIONS, chain: [] });
   raw.destroy();
   await expect(opening).rejects.toMatchObject({ kind: 'closed' });
 });
@@ -123,7 +123,7 @@ describe('the first bytes of an answer', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 });
     onTestFinished(() => void vi.useRealTimers());
     const raw = fakeConnection();
-    const reading = firstBytes(raw, 'GET', 3000).then((end) => [end.said.length, end.ended, Date.now()]);
+    const reading = readFirstBytes(raw, 'GET', 3000).then((end) => [end.received.length, end.ended, Date.now()]);
     act(raw);
     await new Promise(setImmediate);
     await vi.advanceTimersByTimeAsync(ms);

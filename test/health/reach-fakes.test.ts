@@ -1,7 +1,7 @@
 /** Dials between fake hosts, on a fake clock: what is measured, dialled again, and handed to a script. */
 import { PassThrough } from 'node:stream';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { dialMatrix } from '../../src/health/reach.ts';
+import { dialMatrix } from '../../src/health/connectivity.ts';
 import { DialError, type ExecOptions, type Transport } from '../../src/hosts/transport.ts';
 import { loopback } from '../support/fake-transport.ts';
 

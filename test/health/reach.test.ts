@@ -3,7 +3,7 @@ import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { dialMatrix } from '../../src/health/reach.ts';
+import { dialMatrix } from '../../src/health/connectivity.ts';
 import { DialError, type Transport } from '../../src/hosts/transport.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { must, run } from '../setup/process.ts';

@@ -3,7 +3,7 @@ import ssh2 from 'ssh2';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Login } from '../../src/hosts/auth.ts';
 import type { Identity } from '../../src/hosts/identities.ts';
-import { Prompter } from '../../src/hosts/prompter.ts';
+import { PromptQueue } from '../../src/hosts/prompter.ts';
 import type { SshTarget } from '../../src/hosts/ssh-target.ts';
 import { pretendPlatform } from '../setup/platform.ts';
 import { targetOf } from './target.ts';
@@ -12,7 +12,7 @@ const TARGET = targetOf('10.0.11.1');
 
 /** The methods that are tried on a host that refuses them all, after its first answer. */
 async function logIn(offered: ('password' | 'keyboard-interactive')[], typed: (string | undefined)[]) {
-  const prompter = new Prompter({
+  const prompter = new PromptQueue({
     acceptHostKey: async () => true,
     secret: async () => typed.shift(),
   });
@@ -55,7 +55,7 @@ function prepare(isPasswordPreset = false) {
     asked.push(`${id}: ${prompt}`);
     return 'word';
   };
-  const prompter = new Prompter({ acceptHostKey: async () => true, secret });
+  const prompter = new PromptQueue({ acceptHostKey: async () => true, secret });
   const begin = async (changes: Partial<SshTarget> = {}, keys: Identity[] = []) => {
     const login = new Login({ ssh2, prompter, isPasswordPreset }, { ...TARGET, ...changes }, keys, (task) => task());
     await login.next(null);

@@ -10,7 +10,7 @@ import type { WizardError } from '../../src/base/errors.ts';
 import { openConnection } from '../../src/hosts/connection.ts';
 import { HostKeys } from '../../src/hosts/host-keys.ts';
 import { Identities, type Ssh2 } from '../../src/hosts/identities.ts';
-import { Prompter } from '../../src/hosts/prompter.ts';
+import { PromptQueue } from '../../src/hosts/prompter.ts';
 import { createFolder } from '../create-folder.ts';
 import { targetOf } from './target.ts';
 
@@ -49,7 +49,7 @@ function prepare(
       setImmediate(serve, this, config.sock as Duplex);
     }
   }
-  const prompter = new Prompter({ acceptHostKey: async () => true, secret: type });
+  const prompter = new PromptQueue({ acceptHostKey: async () => true, secret: type });
   const session = {
     ...{ ssh2: { ...ssh2, Client } as unknown as Ssh2, prompter, isPasswordPreset: false, signal },
     ...{ hostKeys: new HostKeys(knownHosts, prompter, true), identities: new Identities(ssh2, prompter) },

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { WizardError } from '../../src/base/errors.ts';
 import { HostKeys } from '../../src/hosts/host-keys.ts';
-import { Prompter } from '../../src/hosts/prompter.ts';
+import { PromptQueue } from '../../src/hosts/prompter.ts';
 import type { SshTarget } from '../../src/hosts/ssh-target.ts';
 import { createFolder } from '../create-folder.ts';
 import { fakeDisk } from '../state/fake-disk.ts';
@@ -40,7 +40,7 @@ function prepare({ known, revoked, isAccepted = false, acceptNew = false, target
   if (known !== undefined) writeFileSync(file, known);
   if (revoked !== undefined && revoked !== 'none') writeFileSync(list, revoked);
   const asked: object[] = [];
-  const prompter = new Prompter({
+  const prompter = new PromptQueue({
     acceptHostKey: async (question) => {
       asked.push(question);
       return isAccepted;
@@ -109,7 +109,7 @@ describe('a host key', () => {
     expect(statSync(own).mode & 0o777).toBe(0o600);
     const later = new HostKeys(
       own,
-      new Prompter({ acceptHostKey: async () => false, secret: async () => undefined }),
+      new PromptQueue({ acceptHostKey: async () => false, secret: async () => undefined }),
       false,
     );
     expect(await later.verify(target, mine)).toBe('known');

@@ -7,7 +7,7 @@ import type { Duplex } from 'node:stream';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Identities } from '../../src/hosts/identities.ts';
-import { Prompter } from '../../src/hosts/prompter.ts';
+import { PromptQueue } from '../../src/hosts/prompter.ts';
 import { type SshTarget, WINDOWS_AGENT } from '../../src/hosts/ssh-target.ts';
 import { createFolder } from '../create-folder.ts';
 import { targetOf } from './target.ts';
@@ -62,7 +62,7 @@ async function list(
   from: 'profile' | 'config' | 'default' = 'config',
   secret: () => Promise<string | undefined> = async () => undefined,
 ) {
-  const prompter = new Prompter({ acceptHostKey: async () => false, secret });
+  const prompter = new PromptQueue({ acceptHostKey: async () => false, secret });
   const notes: string[] = [];
   const identityFiles = names.map((name) => ({ path: join(folder, name), from }));
   const target = { ...targetOf('pi1.home'), identityFiles, ...more };

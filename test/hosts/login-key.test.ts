@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { allowLoginKey, findOrCreateLoginKey, readPublicKey } from '../../src/hosts/login-key.ts';
+import { allowLoginKey, findOrCreateLoginKey, formatAuthorizedKey } from '../../src/hosts/login-key.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
 
 test('is made again if it cannot be read, as some keys that ssh2 generates', async () => {
@@ -17,10 +17,10 @@ test('is made again if it cannot be read, as some keys that ssh2 generates', asy
   expect(generate.mock.calls.length).toBeGreaterThan(1);
   expect(ssh2.utils.parseKey(readFileSync(path))).not.toBeInstanceOf(Error);
   expect(publicKey).toMatch(/^ssh-ed25519 \S+ pi@etcd-wizard$/);
-  expect(await readPublicKey(readFileSync(path, 'utf8'), 'pi@etcd-wizard')).toBe(publicKey);
+  expect(await formatAuthorizedKey(readFileSync(path, 'utf8'), 'pi@etcd-wizard')).toBe(publicKey);
   expect([path, readFileSync(`${path}.pub`, 'utf8')]).toEqual([join(home, '.ssh/id_ed25519'), `${publicKey}\n`]);
   expect([path, join(home, '.ssh')].map((each) => statSync(each).mode & 0o777)).toEqual([0o600, 0o700]);
-  await expect(readPublicKey('broken', '')).rejects.toThrow('Unsupported key format');
+  await expect(formatAuthorizedKey('broken', '')).rejects.toThrow('Unsupported key format');
 });
 
 test('is put on a host, or the host’s first word is told', async () => {

@@ -1,6 +1,6 @@
 /** What a person is asked while many hosts wait: once, in turn, and never is one host's password tried on another unasked. */
 import { describe, expect, it } from 'vitest';
-import { AcceptedSecrets, Prompter } from '../../src/hosts/prompter.ts';
+import { AcceptedSecrets, PromptQueue } from '../../src/hosts/prompter.ts';
 import type { ConnectQuestions } from '../../src/hosts/transport.ts';
 
 interface Asked {
@@ -12,7 +12,7 @@ interface Asked {
 function prompterWith(
   answers: (string | undefined)[],
   accepted?: AcceptedSecrets,
-): { prompter: Prompter; asked: Asked[] } {
+): { prompter: PromptQueue; asked: Asked[] } {
   const asked: Asked[] = [];
   const questions: ConnectQuestions = {
     acceptHostKey: () => Promise.resolve(false),
@@ -21,7 +21,7 @@ function prompterWith(
       return Promise.resolve(answers.shift());
     },
   };
-  return { prompter: new Prompter(questions, undefined, accepted), asked };
+  return { prompter: new PromptQueue(questions, undefined, accepted), asked };
 }
 
 const of = (host: string) => ({
@@ -82,7 +82,7 @@ it('a secret is typed once, and no more after a prompt without an answer or with
 it('no prompt opens after an interruption', async () => {
   const controller = new AbortController();
   const questions = { acceptHostKey: async () => true, secret: async () => 'x' };
-  const prompter = new Prompter(questions, controller.signal);
+  const prompter = new PromptQueue(questions, controller.signal);
   expect(await prompter.secret(of('pi1'))).toBe('x');
   controller.abort();
   await expect(prompter.secret(of('pi2'))).rejects.toMatchObject({ code: 'interrupted' });
@@ -127,7 +127,7 @@ describe('a prompt for a host key', () => {
   ])('asks %s', async (_how, more, expected) => {
     let open = 0;
     const acceptHostKey = () => new Promise<boolean>(() => open++);
-    const prompter = new Prompter({ ...more, acceptHostKey, secret: async () => undefined });
+    const prompter = new PromptQueue({ ...more, acceptHostKey, secret: async () => undefined });
     for (const host of ['pi1', 'pi2', 'pi3'])
       void prompter.acceptHostKey({ host, address: host, type: 'ssh-ed25519', fingerprint: `SHA256:${host}` });
     await new Promise((resolve) => setTimeout(resolve, 20));

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readSshConfig, splitPaths } from '../../src/hosts/ssh-config.ts';
 import { readConfigFiles } from '../../src/hosts/ssh-config-file.ts';
-import { hasKeyForSshAlone, type ProgramLogin } from '../../src/hosts/ssh-program.ts';
+import { needsSshProgram, type ProgramLogin } from '../../src/hosts/ssh-program.ts';
 import { parseHop, resolveTarget } from '../../src/hosts/ssh-target.ts';
 import { createFolder } from '../create-folder.ts';
 import { targetOf } from './target.ts';
@@ -109,7 +109,7 @@ it.each([
     target: { ...targetOf('pi1'), agent: '/agent' },
     environment: { HOME: home, PATH: home },
   };
-  expect(await hasKeyForSshAlone(login as ProgramLogin)).toBe(expected);
+  expect(await needsSshProgram(login as ProgramLogin)).toBe(expected);
 });
 
 it.each<[Record<string, string>, hasCertificate: boolean, expected: boolean]>([
@@ -124,6 +124,6 @@ it.each<[Record<string, string>, hasCertificate: boolean, expected: boolean]>([
       target: { ...targetOf('pi1'), hasCertificate },
       environment: { HOME: makeHome(files) },
     };
-    expect(await hasKeyForSshAlone(login as ProgramLogin)).toBe(expected);
+    expect(await needsSshProgram(login as ProgramLogin)).toBe(expected);
   },
 );

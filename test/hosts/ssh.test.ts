@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { WizardError } from '../../src/base/errors.ts';
 import { ChannelRefused, type SshConnection } from '../../src/hosts/channel.ts';
 import { PASSWORD_RIGHT } from '../../src/hosts/privilege.ts';
-import { Prompter } from '../../src/hosts/prompter.ts';
+import { PromptQueue } from '../../src/hosts/prompter.ts';
 import { SshTransport } from '../../src/hosts/ssh.ts';
 import { targetOf } from './target.ts';
 
@@ -55,7 +55,7 @@ class FakeConnection extends EventEmitter implements SshConnection {
 function open(...typed: string[]) {
   const connection = new FakeConnection();
   const transport = new SshTransport(connection, targetOf('pi1.lan'), {
-    prompter: new Prompter({ secret: async () => typed.shift(), acceptHostKey: async () => false }),
+    prompter: new PromptQueue({ secret: async () => typed.shift(), acceptHostKey: async () => false }),
     sudoPassword: undefined,
     onClose: async () => void connection.calls.push('released'),
   });
@@ -198,7 +198,7 @@ describe('sudo on two hosts', () => {
       asked.push(`${id}: ${prompt}`);
       return 'typed';
     };
-    const prompter = new Prompter({ secret, acceptHostKey: async () => false });
+    const prompter = new PromptQueue({ secret, acceptHostKey: async () => false });
     const begin = (host: string) => {
       const connection = new FakeConnection();
       const target = { ...targetOf(`${host}.lan`), host };

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { asWizardError } from '../../src/base/errors.ts';
-import { EndpointError, etcdFailure } from '../../src/etcd-client/failure.ts';
+import { createEtcdError, EndpointError } from '../../src/etcd-client/failure.ts';
 import type { Replacement } from '../../src/etcd-client/key-client.ts';
 import { retryChange } from '../../src/health/change.ts';
 import { type Choice, chooseNames, type KeysClient } from '../../src/keys/chosen.ts';
@@ -99,7 +99,7 @@ it('counts keys as written whose answer was lost, and sends only the last page a
         if (writes.length > 2) return writes.map(() => true);
         if (present.length > 0) return [false, false];
         present.push(...writes);
-        throw etcdFailure(14, 'etcdserver: request timed out');
+        throw createEtcdError(14, 'etcdserver: request timed out');
       },
     },
     { withoutLease: true },

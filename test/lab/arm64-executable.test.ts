@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { arm64Obstacle, labObstacle } from '../../scripts/prerequisites.mjs';
 import { startWizard } from '../../src/wizard/reducer.ts';
-import { listWay } from '../../src/wizard/way.ts';
+import { listSequence } from '../../src/wizard/sequence.ts';
 import { must } from '../setup/process.ts';
 import { emulate, emulatedLibraries } from './emulator.ts';
 import { Lab } from './lab.ts';
@@ -36,7 +36,7 @@ describe.skipIf((labObstacle() ?? arm64Obstacle()) !== undefined)('the arm64 exe
         await screen.type(executable);
         await screen.shows(/❯ New cluster/, 2 * MINUTE);
         await screen.press('Enter');
-        for (const { id, title } of listWay(startWizard({ takenNames: [], isGuided: true }))) {
+        for (const { id, title } of listSequence(startWizard({ takenNames: [], isGuided: true }))) {
           await screen.shows(new RegExp(title.replace('?', '\\?')), 2 * MINUTE);
           if (id === 'hosts') {
             await screen.paste('pi@10.77.0.11', 'pi@10.77.0.12', 'pi@10.77.0.13');

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import { readCatalogue } from '../../scripts/languages.mjs';
 import { startWizard } from '../../src/wizard/reducer.ts';
-import { listWay } from '../../src/wizard/way.ts';
+import { listSequence } from '../../src/wizard/sequence.ts';
 import { Lab } from './lab.ts';
 import { Screen } from './screen.ts';
 
@@ -29,7 +29,7 @@ describe.each(Object.entries(LOCALES))('in the language %s', (language, LANG) =>
     await screen.type('$EW; echo status $?');
     await shows('New cluster');
     await screen.press('Enter');
-    for (const { id, title } of listWay(startWizard({ takenNames: [], isGuided: true }))) {
+    for (const { id, title } of listSequence(startWizard({ takenNames: [], isGuided: true }))) {
       await shows(title);
       if (id === 'hosts') {
         await screen.paste('pi@10.77.0.11', 'pi@10.77.0.12', 'pi@10.77.0.13');

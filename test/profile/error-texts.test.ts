@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { asWizardError } from '../../src/base/errors.ts';
 import { quote } from '../../src/base/quote.ts';
+import { formatLine, formatValue, HIDDEN_VALUE } from '../../src/profile/format-value.ts';
 import { checkProfile, formatProblem, readProfile, readUntrustedYaml } from '../../src/profile/read.ts';
-import { formatLine, formatValue, HIDDEN_VALUE } from '../../src/profile/shown-value.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
 import { createFolder } from '../create-folder.ts';
 

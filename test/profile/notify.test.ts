@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NotifySettings } from '../../src/profile/notify-schema.ts';
-import { describeWay, needsSecret, readWay } from '../../src/profile/notify-services.ts';
+import { needsSecret, parseNotifyVariables, toNotifyVariables } from '../../src/profile/notify-services.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
 
 const parse = (notify: Partial<Record<string, string>>) => {
@@ -10,7 +10,7 @@ const parse = (notify: Partial<Record<string, string>>) => {
 const way = (notify: Partial<Record<string, string>>) => {
   const parsed = parse(notify);
   if (!parsed.ok || !parsed.profile.notify) throw new Error(JSON.stringify(parsed));
-  const given = Object.entries(describeWay(parsed.profile.notify)).filter(([, value]) => value !== '');
+  const given = Object.entries(toNotifyVariables(parsed.profile.notify)).filter(([, value]) => value !== '');
   return { ...Object.fromEntries(given), secret: needsSecret(parsed.profile.notify) };
 };
 
@@ -57,7 +57,8 @@ describe('the service for messages', () => {
     expect(way(notify)).toEqual(expected);
     // The hosts keep it in this form.
     const parsed = parse(notify);
-    if (parsed.ok && parsed.profile.notify) expect(readWay(describeWay(parsed.profile.notify))).toEqual(notify);
+    if (parsed.ok && parsed.profile.notify)
+      expect(parseNotifyVariables(toNotifyVariables(parsed.profile.notify))).toEqual(notify);
   });
 
   it.each([

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { CopyAccess } from '../../src/state/copies.ts';
+import { CopySecretFiles } from '../../src/state/copies.ts';
 import { createFolder } from '../create-folder.ts';
 
 it('the access to copies needs a password, and keeps what is not given anew', async () => {
-  const access = new CopyAccess(createFolder());
+  const access = new CopySecretFiles(createFolder());
   expect(await access.read()).toBeUndefined();
   await access.save({ 'ssh-key': 'key' });
   expect(await access.read()).toBeUndefined();

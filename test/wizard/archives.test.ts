@@ -4,9 +4,9 @@ import { parseProfile } from '../../src/profile/parse.ts';
 import { formatArchives, parseArchives, validateArchives } from '../../src/wizard/archives.ts';
 import { getMessage, getQuestion, listReviewRows, startWizard, toDraft } from '../../src/wizard/reducer.ts';
 import { listHints } from '../../src/wizard/review.ts';
+import { listAskedQuestions } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
 import type { WizardAction, WizardState } from '../../src/wizard/types.ts';
-import { listAskedQuestions } from '../../src/wizard/way.ts';
 import { next, play, THREE, walk } from './walk.ts';
 
 const type = (text: string): WizardAction => ({ type: 'type', text });

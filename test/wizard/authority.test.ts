@@ -13,9 +13,9 @@ import {
   toDraft,
 } from '../../src/wizard/reducer.ts';
 import { listHints } from '../../src/wizard/review.ts';
+import { listAskedQuestions } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
 import type { WizardAction } from '../../src/wizard/types.ts';
-import { listAskedQuestions } from '../../src/wizard/way.ts';
 import { AT_CA, ISSUING, NO_CONTEXT, playScenario, ROOT, SCENARIOS, seen } from './authority-scenarios.ts';
 import { goBack, next, play, walk } from './walk.ts';
 

@@ -9,9 +9,9 @@ import { parsePresetAnswers } from '../../src/wizard/preset-answers.ts';
 import { describeDeletion } from '../../src/wizard/profile-text.ts';
 import { describeValidity } from '../../src/wizard/questions/certificates.ts';
 import { getMessage, listReviewRows, reduce, startWizard } from '../../src/wizard/reducer.ts';
+import { findQuestion } from '../../src/wizard/sequence.ts';
 import { changeSettings, openSettings } from '../../src/wizard/settings.ts';
 import type { Answers, HostAnswer, QuestionId } from '../../src/wizard/types.ts';
-import { findQuestion } from '../../src/wizard/way.ts';
 import { next, play, walk } from './walk.ts';
 
 const CONTEXT = { takenNames: [] };

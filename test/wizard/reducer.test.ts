@@ -10,9 +10,9 @@ import {
   toDraft,
 } from '../../src/wizard/reducer.ts';
 import { listHints } from '../../src/wizard/review.ts';
+import { listAskedQuestions, listSteps } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
 import type { WizardAction } from '../../src/wizard/types.ts';
-import { listAskedQuestions, listSteps } from '../../src/wizard/way.ts';
 import { goBack, next, play, THREE, walk } from './walk.ts';
 
 const LAB = { name: 'lab', hosts: THREE, addressing: 'ip' };

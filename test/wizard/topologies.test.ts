@@ -12,9 +12,9 @@ import { QUESTIONS } from '../../src/wizard/questions.ts';
 import { getFieldText, getMessage, listReviewRows, reduce, startWizard, toDraft } from '../../src/wizard/reducer.ts';
 import { listHints } from '../../src/wizard/review.ts';
 import { listSanRows } from '../../src/wizard/sans.ts';
+import { listAskedQuestions } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
 import type { Answers, Choice, QuestionId, WizardState } from '../../src/wizard/types.ts';
-import { listAskedQuestions } from '../../src/wizard/way.ts';
 import { goBack, next, play, walk } from './walk.ts';
 
 const idsOf = (answers: Answers): QuestionId[] => listAskedQuestions(answers).map(({ id }) => id);

@@ -1,11 +1,11 @@
-import type { NotifyWay } from '../../../src/profile/notify-services.ts';
+import type { NotifyDestination } from '../../../src/profile/notify-services.ts';
 import type { Pages } from '../../feature.ts';
 import { NotifyPage } from './page.tsx';
 
 declare module '../../operations.ts' {
   interface Operations {
     /** off: turns alerts off. */
-    notify: { off?: true } & Partial<NotifyWay>;
+    notify: { off?: true } & Partial<NotifyDestination>;
   }
 }
 

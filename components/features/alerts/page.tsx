@@ -2,7 +2,7 @@
 
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
-import type { NotifyWay } from '../../../src/profile/notify-services.ts';
+import type { NotifyDestination } from '../../../src/profile/notify-services.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import type { OperationPageProps } from '../../feature.ts';
 import { Frame } from '../../frame.tsx';
@@ -26,15 +26,15 @@ export function NotifyPage(props: OperationPageProps): ReactNode {
 
 interface WaysProps extends OperationPageProps {
   /** As the profile has it. */
-  present: NotifyWay | undefined;
+  present: NotifyDestination | undefined;
   /** Asked for before. */
-  typed: NotifyWay | undefined;
+  typed: NotifyDestination | undefined;
 }
 
 function Ways({ name, present, typed, message, onOperate, onBack }: WaysProps): ReactNode {
   const [ways] = useState(() => listWays(name, typed ?? present));
   const [chosen, setChosen] = useState<Way>();
-  const start = (way: NotifyWay) => onOperate({ kind: 'notify', ...way });
+  const start = (way: NotifyDestination) => onOperate({ kind: 'notify', ...way });
   if (chosen !== undefined)
     return <WayForm name={name} way={chosen} onDone={start} onBack={() => setChosen(undefined)} />;
   return (
@@ -75,7 +75,7 @@ function Ways({ name, present, typed, message, onOperate, onBack }: WaysProps): 
 interface WayFormProps {
   name: string;
   way: Way;
-  onDone(way: NotifyWay): void;
+  onDone(way: NotifyDestination): void;
   onBack(): void;
 }
 

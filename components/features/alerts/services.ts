@@ -1,6 +1,11 @@
 /** The services by which hosts write to their owner, and what has to be asked for each. Its secret is asked for when the run begins. */
 import { t } from '../../../src/base/language.ts';
-import { findService, isMailServer, type NotifyService, type NotifyWay } from '../../../src/profile/notify-services.ts';
+import {
+  findService,
+  isMailServer,
+  type NotifyDestination,
+  type NotifyService,
+} from '../../../src/profile/notify-services.ts';
 
 export interface WayField {
   label: string;
@@ -15,11 +20,11 @@ export interface Way {
   /** What the user should know while the fields are filled in. */
   about: string;
   fields: WayField[];
-  build(values: readonly string[]): NotifyWay;
+  build(values: readonly string[]): NotifyDestination;
 }
 
 /** @param present shown in the fields of its service */
-export function listWays(cluster: string, present?: NotifyWay): Way[] {
+export function listWays(cluster: string, present?: NotifyDestination): Way[] {
   const known = present && findService(present.to);
   const before = (service: NotifyService) => (known?.service === service ? known.parts : []);
   const [ntfy, topic] = before('ntfy');

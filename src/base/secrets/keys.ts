@@ -7,9 +7,9 @@ const HIDDEN_KEY = '[private key left out]';
 
 /** What a terminal, a log or JSON puts between two characters of a wrapped text. */
 const GAP = '(?:\\s|\\\\[nrt]){0,80}';
-const spread = (word: string): string => [...word].join(GAP);
-const MARK = new RegExp(`${spread('PRIVATEKEY')}${GAP}(?:${spread('BLOCK')}${GAP})?-(?:${GAP}-){0,4}`, 'g');
-const MARK_START = new RegExp(`(?:-${GAP}){0,5}(${spread('BEGIN')}|${spread('END')})[A-Z0-9\\s\\\\]{0,60}$`);
+const allowGaps = (word: string): string => [...word].join(GAP);
+const MARK = new RegExp(`${allowGaps('PRIVATEKEY')}${GAP}(?:${allowGaps('BLOCK')}${GAP})?-(?:${GAP}-){0,4}`, 'g');
+const MARK_START = new RegExp(`(?:-${GAP}){0,5}(${allowGaps('BEGIN')}|${allowGaps('END')})[A-Z0-9\\s\\\\]{0,60}$`);
 /** An RSA key of 16384 bits has 13 kB. */
 export const LONGEST_KEY = 32_768;
 
@@ -62,13 +62,13 @@ export function isBodyLine(line: string): boolean {
 
 /** @param isCut a marker precedes it, so the rest of its line and the next line always belong to the key */
 function findBodyEnd(text: string, from: number, isCut: boolean): number {
-  let end = lineEnd(text, from);
+  let end = findLineEnd(text, from);
   const sameLine =
     /^(?:[A-Za-z0-9+/=]|\\[nrt]|[ \t\r])*/.exec(text.slice(from, Math.min(end, from + LONGEST_KEY)))?.[0] ?? '';
   if (from + sameLine.length < end) return from + sameLine.length;
   // Blank lines belong to the key only if more of it follows.
   for (let [first, at] = [isCut, end]; at < text.length && at - from < LONGEST_KEY; first = false) {
-    const next = lineEnd(text, at + 1);
+    const next = findLineEnd(text, at + 1);
     const line = text.slice(at + 1, next);
     const isEmpty = line.trim() === '';
     if (!first && !isEmpty && !isBodyLine(line) && !BODY_HEADER.test(line)) break;
@@ -92,7 +92,7 @@ function findBodyStart(text: string, least: number, from: number): number {
 }
 
 /** Caps the line length: searching repeatedly for the end of a long line would take quadratic time. */
-const lineEnd = (text: string, from: number): number => {
+const findLineEnd = (text: string, from: number): number => {
   const length = text.slice(from, from + LONGEST_KEY).indexOf('\n');
   return Math.min(text.length, from + (length < 0 ? LONGEST_KEY : length));
 };

@@ -11,17 +11,17 @@ import type { PreflightFinding } from '../../plan/finding.ts';
 import { stop, warn } from '../../plan/finding.ts';
 import { type CaFile, type CaFileError, createFileError, formatFileName, listHosts } from './files.ts';
 
-export interface Content extends Omit<PkiFile, 'certificates' | 'pkcs12Files'> {
+export interface CaFileContent extends Omit<PkiFile, 'certificates' | 'pkcs12Files'> {
   certificates: Certificate[];
 }
 
-const formatOther = ({ others: [other] }: Content): string => (other === undefined ? '' : t` but ${other}`);
+const formatOther = ({ others: [other] }: CaFileContent): string => (other === undefined ? '' : t` but ${other}`);
 
 export function createNoCertificateError(
   certFile: CaFile,
-  certs: Content,
+  certs: CaFileContent,
   keyFile?: CaFile,
-  keys?: Content,
+  keys?: CaFileContent,
 ): CaFileError {
   const name = formatFileName(certFile);
   const why = t`ca.existing.certFile names the CA’s certificate, which members trust.`;
@@ -50,7 +50,7 @@ export function createNoCertificateError(
   });
 }
 
-export function createNoKeyError(keyFile: CaFile, keys: Content): CaFileError {
+export function createNoKeyError(keyFile: CaFile, keys: CaFileContent): CaFileError {
   const isCertificate = keys.certificates.length > 0;
   const name = formatFileName(keyFile);
   return createFileError(keyFile, isCertificate ? 'ca-key-is-certificate' : 'ca-key-missing', {

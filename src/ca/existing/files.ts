@@ -86,21 +86,21 @@ function createReadError(file: CaFile, failure: keyof typeof FAILURES): CaFileEr
   });
 }
 
-export interface ReadOptions {
+export interface CaReadOptions {
   transports: ReadonlyMap<string, Transport>;
   environment: Readonly<Record<string, string | undefined>>;
   signal: AbortSignal;
 }
 
 /** @throws CaFileError; WizardError `interrupted` */
-export async function readCaFile(file: CaFile, options: ReadOptions): Promise<Buffer> {
+export async function readCaFile(file: CaFile, options: CaReadOptions): Promise<Buffer> {
   const bytes =
     file.host === undefined ? await readLocalFile(file, options) : await readRemoteFile(file, file.host, options);
   if (bytes.length === 0) throw createReadError(file, 'empty');
   return bytes;
 }
 
-async function readLocalFile(file: CaFile, { environment }: ReadOptions): Promise<Buffer> {
+async function readLocalFile(file: CaFile, { environment }: CaReadOptions): Promise<Buffer> {
   try {
     return (await readRegularFile(resolve(expandHome(file.path, environment.HOME || undefined)), MAX_BYTES)).bytes;
   } catch (cause) {
@@ -123,7 +123,7 @@ const BY_STATUS: Readonly<Record<number, keyof typeof FAILURES>> = {
   45: 'huge',
 };
 
-async function readRemoteFile(file: CaFile, host: string, { transports, signal }: ReadOptions): Promise<Buffer> {
+async function readRemoteFile(file: CaFile, host: string, { transports, signal }: CaReadOptions): Promise<Buffer> {
   const transport = transports.get(host);
   if (transport === undefined)
     throw createFileError(file, 'ca-host', {

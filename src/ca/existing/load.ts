@@ -11,19 +11,19 @@ import { findLowestCa, orderChain } from '../../pki/chain-order.ts';
 import { derivePublicKey } from '../../pki/keys.ts';
 import { openPkcs12 } from '../../pki/pkcs12-reader.ts';
 import { readPkiFile } from '../../pki/pki-file.ts';
-import type { StoredKey } from '../../pki/private-key.ts';
+import type { KeyFile } from '../../pki/private-key.ts';
 import { formatCertificateName } from '../../pki/problems.ts';
 import type { PreflightFinding } from '../../plan/finding.ts';
 import { note } from '../../plan/finding.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { AskPassphrase } from '../own.ts';
-import { type Content, createNoCertificateError, createNoKeyError, evaluateChainFile } from './content-errors.ts';
+import { type CaFileContent, createNoCertificateError, createNoKeyError, evaluateChainFile } from './content-errors.ts';
 import {
   type CaFile,
+  type CaReadOptions,
   createFileError,
   formatFileName,
   listHosts,
-  type ReadOptions,
   readCaFile,
   toFileError,
 } from './files.ts';
@@ -39,7 +39,7 @@ export interface ExistingCa {
   checks: string[];
 }
 
-export interface LoadOptions extends ReadOptions {
+export interface LoadOptions extends CaReadOptions {
   existing: NonNullable<Profile['ca']['existing']>;
   ask: AskPassphrase;
   /** Of the CA that the cluster already trusts; preferred when several fit. */
@@ -107,11 +107,11 @@ export async function loadExistingCa(options: LoadOptions): Promise<ExistingCa> 
 }
 
 /** @throws CaFileError; WizardError `no-terminal`, `interrupted` */
-async function readContent(file: CaFile, options: ReadOptions, unlock: Unlock): Promise<Content> {
+async function readContent(file: CaFile, options: CaReadOptions, unlock: Unlock): Promise<CaFileContent> {
   const bytes = await readCaFile(file, options);
   try {
     const { certificates, keys, pkcs12Files, others } = readPkiFile(bytes);
-    const found: StoredKey[] = [...keys];
+    const found: KeyFile[] = [...keys];
     const all = [...certificates];
     for (const container of pkcs12Files) {
       const content = await unlock(file, 'pkcs12', (password) => openPkcs12(container, password ?? ''));

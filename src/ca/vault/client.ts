@@ -15,7 +15,7 @@ import {
   parseResponse,
   StaleConnectionError,
   sendRequest,
-  type Timeouts,
+  type VaultTimeouts,
 } from './http-request.ts';
 import type { VaultResponse } from './response.ts';
 import { readTrustedCas } from './trusted-cas.ts';
@@ -26,7 +26,7 @@ const QUIET_WAITS = 3;
 const CONNECTIONS = 8;
 /** Milliseconds for revoking a token after the run. */
 const REVOKE_TIMEOUT_MS = 3000;
-const TIMEOUTS: Timeouts = { connect: 10_000, request: 30_000 };
+const TIMEOUTS: VaultTimeouts = { connect: 10_000, request: 30_000 };
 
 export interface VaultSettings {
   /** `https://vault.home:8200`; may have a path before `/v1`. */
@@ -41,7 +41,7 @@ export interface ClientOptions {
   profileArg?: string;
   /** Epoch milliseconds. */
   now(): number;
-  timeouts?: Partial<Timeouts>;
+  timeouts?: Partial<VaultTimeouts>;
   /** Tells the user why a request takes long. */
   report?(text: string): void;
 }

@@ -30,7 +30,7 @@ export async function toConnectionError(error: unknown, url: URL, caFile?: strin
   if (code === 'ERR_NO_ANSWER')
     return new VaultError('timeout', t`Vault at ${url.origin} accepts the connection, but does not answer.`, {
       why: t`Vault is overloaded or waits for its storage, or a proxy before it cannot reach it.`,
-      next: [healthCommand(url)],
+      next: [formatHealthCommand(url)],
     });
   if (code.startsWith('HPE_')) return createNotVaultError(url, t`It does not speak HTTP.`);
   const [kind, what, why, next] =
@@ -43,10 +43,10 @@ export async function toConnectionError(error: unknown, url: URL, caFile?: strin
 export const createNotVaultError = (url: URL, why: string): VaultError =>
   new VaultError('not-vault', t`What answers at ${url.origin} is not Vault’s API.`, {
     why,
-    next: [t`Correct ca.vault.address; Vault’s usual port is 8200. To see what answers:`, healthCommand(url)],
+    next: [t`Correct ca.vault.address; Vault’s usual port is 8200. To see what answers:`, formatHealthCommand(url)],
   });
 
-const healthCommand = ({ origin }: URL): string => `curl -sS -m 5 ${origin}/v1/sys/health`;
+const formatHealthCommand = ({ origin }: URL): string => `curl -sS -m 5 ${origin}/v1/sys/health`;
 const getHost = (url: URL): string => stripBrackets(url.hostname);
 
 /** DNS, routing and TCP. */
@@ -72,7 +72,7 @@ function explainRoute(reason: DialError['reason'], message: string, url: URL): E
       );
     case 'timeout':
       return explain(reason, t`The host is down, the address is wrong, or a firewall drops port ${port}.`, [
-        healthCommand(url),
+        formatHealthCommand(url),
       ]);
     case 'unreachable':
       return explain(reason, t`There is no route to it from here (${message}).`, [
@@ -188,7 +188,7 @@ function explainTls(code: string, message: string, url: URL): Explanation {
     isTls ? 'tls' : 'closed',
     t`${isTls ? t`The TLS handshake with` : t`The request to`} ${vault} failed.`,
     t`${message}. A firewall or proxy may have cut it, or another program listens there.`,
-    [healthCommand(url)],
+    [formatHealthCommand(url)],
   ];
 }
 

@@ -11,7 +11,7 @@ import { type RegularFile, readRegularFile, UnreadableFileError } from '../../ba
 import { isOpenToOthers } from '../../base/system.ts';
 import type { Interaction } from '../../plan/interaction.ts';
 import { VaultError } from './errors.ts';
-import { getVariable, type Identity, SECRETS } from './identity.ts';
+import { getVariable, SECRETS, type VaultIdentity } from './identity.ts';
 import type { VaultSecrets } from './secrets.ts';
 
 export interface Credential {
@@ -21,7 +21,7 @@ export interface Credential {
   from?: string;
 }
 
-export interface CredentialSources {
+export interface VaultCredentialSources {
   profile: string;
   origin: string;
   given: VaultSecrets | undefined;
@@ -30,7 +30,7 @@ export interface CredentialSources {
 }
 
 /** "the passwords of etcd-pi1 and etcd-pi2". */
-export function describeCredentials(identities: readonly Identity[]): string {
+export function describeCredentials(identities: readonly VaultIdentity[]): string {
   const [first] = identities;
   const many = identities.length > 1;
   if (first === undefined || first.auth === 'token') return many ? t`${identities.length} tokens` : t`a token`;
@@ -39,7 +39,10 @@ export function describeCredentials(identities: readonly Identity[]): string {
 }
 
 /** Searches the identity's own variable, `VAULT_TOKEN` and `~/.vault-token`. @throws VaultError `token-file` */
-export async function findCredential(identity: Identity, sources: CredentialSources): Promise<Credential | undefined> {
+export async function findCredential(
+  identity: VaultIdentity,
+  sources: VaultCredentialSources,
+): Promise<Credential | undefined> {
   const { given, environment } = sources;
   const { variable, auth } = identity;
   const value = variable === undefined ? undefined : given?.byVariable[variable];
@@ -51,9 +54,9 @@ export async function findCredential(identity: Identity, sources: CredentialSour
 
 /** @param retry the last answer was refused @throws WizardError `no-terminal` */
 export async function promptCredential(
-  identity: Identity,
+  identity: VaultIdentity,
   retry: boolean,
-  { profile, origin, interaction }: CredentialSources,
+  { profile, origin, interaction }: VaultCredentialSources,
 ): Promise<Credential> {
   const { kind, noun } = SECRETS[identity.auth];
   const what = capitalize(noun);
@@ -77,7 +80,7 @@ const MAX_TOKEN_FILE = 64 * 1024;
 
 /** The file that `vault login` writes. */
 async function readTokenFile(path: string): Promise<Credential | undefined> {
-  const bad = (why: string, next: string[]) =>
+  const createFileError = (why: string, next: string[]) =>
     new VaultError('token-file', t`The token file ${path} cannot be used.`, { why, next });
   let file: RegularFile;
   try {
@@ -85,11 +88,12 @@ async function readTokenFile(path: string): Promise<Credential | undefined> {
   } catch (cause) {
     if (!(cause instanceof UnreadableFileError)) throw cause;
     if (cause.hindrance === 'missing') return undefined;
-    throw bad(cause.message, [`ls -l ${quote(path)}`]);
+    throw createFileError(cause.message, [`ls -l ${quote(path)}`]);
   }
   const value = file.bytes.toString('utf8').trim();
   if (value === '') return undefined;
   // As ssh does with private keys that others can read.
-  if (isOpenToOthers(file.mode)) throw bad(t`Other users of this machine may read it.`, [`chmod 600 ${quote(path)}`]);
+  if (isOpenToOthers(file.mode))
+    throw createFileError(t`Other users of this machine may read it.`, [`chmod 600 ${quote(path)}`]);
   return { value, from: path };
 }

@@ -10,7 +10,14 @@ import { type PreflightFinding, stop, warn } from '../../plan/finding.ts';
 import type { AuthorityFacts } from '../../plan/input.ts';
 import type { KeyAlgorithm } from '../../profile/schema.ts';
 import { formatNamespaceFlag } from './errors.ts';
-import { checkCommonName, checkName, filterRefusedAddresses, isHostname, type NameRefusal, type Role } from './role.ts';
+import {
+  checkCommonName,
+  checkRoleName,
+  filterRefusedAddresses,
+  isHostname,
+  type NameRefusal,
+  type VaultRole,
+} from './role.ts';
 
 export interface Limits {
   /** Longest validity that the mount allows, seconds. */
@@ -37,7 +44,7 @@ interface Mismatch {
 }
 
 /** @param leaves certificates that this role is to sign */
-export function evaluateRole(role: Role, leaves: readonly LeafSpec[], limits: Limits): RoleReport {
+export function evaluateRole(role: VaultRole, leaves: readonly LeafSpec[], limits: Limits): RoleReport {
   const keys = leaves.map((leaf) => [leaf, selectKeyAlgorithm(role, leaf.keyAlgorithm)] as const);
   const days = getMaxDays(role, limits);
   const mismatches = [
@@ -85,7 +92,7 @@ export function evaluateRole(role: Role, leaves: readonly LeafSpec[], limits: Li
 }
 
 function formatCheck(
-  { name, isTemplated }: Role,
+  { name, isTemplated }: VaultRole,
   leaves: readonly LeafSpec[],
   keys: readonly KeyAlgorithm[],
   days: number,
@@ -103,7 +110,7 @@ function formatCheck(
 }
 
 function createFinding(
-  role: Role,
+  role: VaultRole,
   { id, what, settings, reason }: Mismatch,
   hosts: string[],
   namespace: string | undefined,
@@ -135,7 +142,7 @@ const NAME_SETTINGS: Record<Exclude<NameRefusal, 'domains'>, Mismatch['settings'
   validation: { cn_validations: 'hostname' },
 };
 
-function listRefusedNames(role: Role, leaves: readonly LeafSpec[]): Mismatch[] {
+function listRefusedNames(role: VaultRole, leaves: readonly LeafSpec[]): Mismatch[] {
   // Only Vault can resolve templates and the token’s display name.
   if (role.isTemplated) return [];
   const refused = new Map<NameRefusal, Set<string>>();
@@ -144,7 +151,7 @@ function listRefusedNames(role: Role, leaves: readonly LeafSpec[]): Mismatch[] {
   };
   for (const { commonName, dnsNames } of leaves) {
     addRefusal(commonName, checkCommonName(role, commonName));
-    for (const name of dnsNames) addRefusal(name, checkName(role, name));
+    for (const name of dnsNames) addRefusal(name, checkRoleName(role, name));
   }
   const mismatches = [...refused].map(([id, names]): Mismatch => {
     const domains = [...role.list('allowed_domains'), ...names].join(',');
@@ -162,7 +169,7 @@ function listRefusedNames(role: Role, leaves: readonly LeafSpec[]): Mismatch[] {
   return mismatches;
 }
 
-function listRefusedAddresses(role: Role, leaves: readonly LeafSpec[], version?: string): Mismatch[] {
+function listRefusedAddresses(role: VaultRole, leaves: readonly LeafSpec[], version?: string): Mismatch[] {
   const wanted = [...new Set(leaves.flatMap(({ ipAddresses }) => ipAddresses))];
   const isAllowed = role.isOn('allow_ip_sans');
   const refused = isAllowed ? filterRefusedAddresses(role, wanted, version) : wanted;
@@ -180,7 +187,7 @@ const USAGES = [
   { usage: 'clientAuth', setting: 'client_flag', oid: '1.3.6.1.5.5.7.3.2' },
 ];
 
-function listMissingUsages(role: Role, leaves: readonly LeafSpec[]): Mismatch[] {
+function listMissingUsages(role: VaultRole, leaves: readonly LeafSpec[]): Mismatch[] {
   const simplify = (name: string) => name.toLowerCase().replace(/^(?:ext)?keyusage/, '');
   const others = role.list('ext_key_usage').map(simplify);
   const missing = USAGES.filter(
@@ -230,7 +237,7 @@ const KINDS: ReadonlyMap<string, readonly [bits: number, algorithm: KeyAlgorithm
 ]);
 
 /** The wanted type if the role accepts it, else the smallest that it accepts. */
-export function selectKeyAlgorithm(role: Role, wanted: KeyAlgorithm): KeyAlgorithm | undefined {
+export function selectKeyAlgorithm(role: VaultRole, wanted: KeyAlgorithm): KeyAlgorithm | undefined {
   const type = role.text('key_type');
   if (type === 'any') return wanted;
   const taken = (KINDS.get(type) ?? []).flatMap(([bits, algorithm]) =>
@@ -239,7 +246,7 @@ export function selectKeyAlgorithm(role: Role, wanted: KeyAlgorithm): KeyAlgorit
   return taken.includes(wanted) ? wanted : taken[0];
 }
 
-function getMaxDays(role: Role, { maxLease, now }: Limits): number {
+function getMaxDays(role: VaultRole, { maxLease, now }: Limits): number {
   const notAfter = role.text('not_after');
   // A fixed end overrides all other limits.
   if (notAfter !== '') return Math.max(0, Date.parse(notAfter) - now) / 1000 / SECONDS_PER_DAY;

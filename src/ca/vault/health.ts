@@ -47,7 +47,11 @@ export async function readHealth(client: VaultClient): Promise<Health> {
 const CLOCK_REMEDY = [t`Set both clocks by NTP:`, 'timedatectl', 'date -u'];
 
 /** @param backdate seconds that certificates begin before Vault’s own time (not_before_duration) */
-export function evaluateHealth({ standby, aheadMs = 0 }: Health, origin: string, backdate: number): PreflightFinding[] {
+export function evaluateVaultHealth(
+  { standby, aheadMs = 0 }: Health,
+  origin: string,
+  backdate: number,
+): PreflightFinding[] {
   const findings: PreflightFinding[] = [];
   if (standby)
     findings.push(

@@ -12,7 +12,7 @@ import { getStrings, type VaultResponse } from './response.ts';
 const MAX_BYTES = 4 << 20;
 
 /** Milliseconds: for connecting, and for the request after that. */
-export interface Timeouts {
+export interface VaultTimeouts {
   connect: number;
   request: number;
 }
@@ -40,7 +40,7 @@ export function sendRequest(
   agent: Agent,
   headers: Record<string, string>,
   { method, body }: Pick<RequestContext, 'method'> & { body?: object },
-  { signal, timeouts }: { signal: AbortSignal; timeouts: Timeouts },
+  { signal, timeouts }: { signal: AbortSignal; timeouts: VaultTimeouts },
 ): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     const send = url.protocol === 'https:' ? httpsRequest : httpRequest;
@@ -52,7 +52,7 @@ export function sendRequest(
     });
     let began = false;
     let timer: NodeJS.Timeout | undefined;
-    const limit = (phase: keyof Timeouts) => {
+    const limit = (phase: keyof VaultTimeouts) => {
       clearTimeout(timer);
       timer = setTimeout(() => fail({ code: phase === 'connect' ? 'ETIMEDOUT' : 'ERR_NO_ANSWER' }), timeouts[phase]);
     };

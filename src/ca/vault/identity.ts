@@ -10,7 +10,7 @@ import type { VaultSecrets } from './secrets.ts';
 export type VaultProfile = NonNullable<Profile['ca']['vault']>;
 export type Auth = VaultProfile['auth'];
 
-export interface Identity {
+export interface VaultIdentity {
   /** Equal for subjects that share a login. */
   key: string;
   auth: Auth;
@@ -48,8 +48,8 @@ export function listIdentities(
   vault: VaultProfile,
   subjects: readonly string[],
   byVariable: VaultSecrets['byVariable'],
-): Identity[] {
-  const found = new Map<string, Identity>();
+): VaultIdentity[] {
+  const found = new Map<string, VaultIdentity>();
   const owners = new Map<string, string>();
   for (const subject of new Set(subjects)) {
     const own = getVariable(vault.auth, subject);
@@ -70,7 +70,7 @@ export function listIdentities(
   return [...found.values()];
 }
 
-function createIdentity(vault: VaultProfile, subject: string, variable: string | undefined): Identity {
+function createIdentity(vault: VaultProfile, subject: string, variable: string | undefined): VaultIdentity {
   const { auth } = vault;
   const mount = getAuthMount(vault, subject);
   const base = { auth, mount, subjects: [subject], variable };

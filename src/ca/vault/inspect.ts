@@ -12,11 +12,11 @@ import { createUnknownRoleError, formatNamespaceFlag, formatPolicyRule, VaultErr
 import { evaluateRole } from './evaluate-role.ts';
 import { toFinding } from './findings.ts';
 import { readHealth } from './health.ts';
-import type { Identity } from './identity.ts';
+import type { VaultIdentity } from './identity.ts';
 import { readIssuer } from './issuer.ts';
 import { API_NAME, buildPath } from './path.ts';
 import { getNumber } from './response.ts';
-import { Role } from './role.ts';
+import { VaultRole } from './role.ts';
 import type { TokenInfo, VaultSession } from './session.ts';
 
 /** Vault’s default for default_lease_ttl and max_lease_ttl: 768 hours. */
@@ -30,10 +30,10 @@ const SYSTEM_LEASE = 2_764_800;
  * @throws VaultError, WizardError `interrupted`
  */
 export async function inspectLogin(
-  identity: Identity,
+  identity: VaultIdentity,
   session: VaultSession,
   assignments: readonly RoleAssignment[],
-  roles: Map<string, Role>,
+  roles: Map<string, VaultRole>,
   now: number,
 ): Promise<Partial<AuthorityFacts>[]> {
   const byRole = [...groupBy(assignments, getRolePath)];
@@ -86,7 +86,10 @@ async function requireMounts({ client }: VaultSession, assignments: readonly Rol
 }
 
 /** Undefined for a role that may not be read. */
-async function readRole(session: VaultSession, [assignment]: readonly RoleAssignment[]): Promise<Role | undefined> {
+async function readRole(
+  session: VaultSession,
+  [assignment]: readonly RoleAssignment[],
+): Promise<VaultRole | undefined> {
   if (assignment === undefined) return undefined;
   const { mount, role, leaf, subject } = assignment;
   const field = `ca.vault.roles.${leaf.role}`;
@@ -97,7 +100,7 @@ async function readRole(session: VaultSession, [assignment]: readonly RoleAssign
     });
   const request = { method: 'GET', path: buildPath(mount, 'roles', role) } as const;
   const response = await session.read({ ...request, accept: [403, 404] });
-  if (response.status < 400) return new Role(mount, role, response.data);
+  if (response.status < 400) return new VaultRole(mount, role, response.data);
   if (response.status === 403) return undefined;
   if (response.errors.length > 0) throw session.createError(response, request);
   throw createUnknownRoleError(session.client, mount, role, {
@@ -117,7 +120,7 @@ const formatPolicies = ({ policies }: TokenInfo): string => formatList(policies.
 
 /** @param needed requests after the token lookup */
 function evaluateLogin(
-  identity: Identity,
+  identity: VaultIdentity,
   session: VaultSession,
   token: TokenInfo | undefined,
   { hosts, forbidden, needed }: { hosts: readonly string[]; forbidden: readonly string[]; needed: number },

@@ -5,9 +5,9 @@ import { createInterruptedError, type WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { VaultClient } from './client.ts';
-import { type Credential, type CredentialSources, findCredential, promptCredential } from './credentials.ts';
+import { type Credential, findCredential, promptCredential, type VaultCredentialSources } from './credentials.ts';
 import { formatNamespaceFlag, formatVaultErrors, VaultError } from './errors.ts';
-import { type Identity, SECRETS } from './identity.ts';
+import { SECRETS, type VaultIdentity } from './identity.ts';
 import { buildPath } from './path.ts';
 import { getText, type VaultResponse } from './response.ts';
 import { VaultSession } from './session.ts';
@@ -18,7 +18,7 @@ const TRIES = 3;
 /** The sessions of a run. Keeps tokens in memory only. */
 export class Logins {
   readonly #client: VaultClient;
-  readonly #sources: CredentialSources;
+  readonly #sources: VaultCredentialSources;
   readonly #sessions = new Map<string, Promise<VaultSession>>();
   /** By identity, for hosts that log in for themselves. */
   readonly #secrets = new Map<string, string>();
@@ -26,7 +26,7 @@ export class Logins {
   #prompt: Promise<unknown> = Promise.resolve();
   #closed = false;
 
-  constructor(client: VaultClient, sources: CredentialSources) {
+  constructor(client: VaultClient, sources: VaultCredentialSources) {
     this.#client = client;
     this.#sources = sources;
   }
@@ -35,7 +35,7 @@ export class Logins {
    * @throws VaultError `login`, `login-mount`, `login-mfa`, `token-invalid`, and connection errors;
    *   WizardError `no-terminal`, `interrupted`
    */
-  open(identity: Identity): Promise<VaultSession> {
+  open(identity: VaultIdentity): Promise<VaultSession> {
     const known = this.#sessions.get(identity.key);
     if (known !== undefined) return known;
     if (this.#closed) return Promise.reject(createInterruptedError());
@@ -47,13 +47,13 @@ export class Logins {
   }
 
   /** The secret with which the identity logged in. @throws as {@link open} */
-  async getSecret(identity: Identity): Promise<string> {
+  async getSecret(identity: VaultIdentity): Promise<string> {
     await this.open(identity);
     return this.#secrets.get(identity.key) ?? '';
   }
 
   /** Drops a session whose token has expired, so that the next call logs in again. */
-  async forget(identity: Identity, session: VaultSession): Promise<void> {
+  async forget(identity: VaultIdentity, session: VaultSession): Promise<void> {
     if ((await this.#sessions.get(identity.key)) === session) this.#sessions.delete(identity.key);
   }
 
@@ -67,7 +67,7 @@ export class Logins {
     await Promise.all(sessions.map((each) => (each.status === 'fulfilled' ? each.value.close() : undefined)));
   }
 
-  async #open(identity: Identity): Promise<VaultSession> {
+  async #open(identity: VaultIdentity): Promise<VaultSession> {
     for (let tries = 1; ; tries += 1) {
       const given = tries === 1 ? await findCredential(identity, this.#sources) : undefined;
       const credential = given ?? (await this.#ask(identity, tries > 1));
@@ -86,7 +86,7 @@ export class Logins {
     }
   }
 
-  #ask(identity: Identity, retry: boolean): Promise<Credential> {
+  #ask(identity: VaultIdentity, retry: boolean): Promise<Credential> {
     const answer = this.#prompt.then(() => promptCredential(identity, retry, this.#sources));
     // An unanswered prompt rejects the waiting ones too.
     this.#prompt = answer;
@@ -94,7 +94,7 @@ export class Logins {
     return answer;
   }
 
-  async #tokenSession(identity: Identity, { value, from }: Credential): Promise<VaultSession> {
+  async #tokenSession(identity: VaultIdentity, { value, from }: Credential): Promise<VaultSession> {
     const where = from === undefined ? '' : ` (${from})`;
     if (!/^[\x21-\x7e]+$/.test(value))
       throw new VaultError('token-invalid', t`${identity.label}${where} is not a token of Vault.`, {
@@ -105,7 +105,7 @@ export class Logins {
     return session;
   }
 
-  async #logIn(identity: Identity, { value, from }: Credential, tries: number): Promise<VaultSession> {
+  async #logIn(identity: VaultIdentity, { value, from }: Credential, tries: number): Promise<VaultSession> {
     const { auth, mount, name = '', label } = identity;
     const path = auth === 'approle' ? buildPath('auth', mount, 'login') : buildPath('auth', mount, 'login', name);
     const body = auth === 'approle' ? { role_id: name, secret_id: value } : { password: value };
@@ -123,7 +123,7 @@ export class Logins {
   }
 
   #refused(
-    { auth, mount, label, name }: Identity,
+    { auth, mount, label, name }: VaultIdentity,
     answer: VaultResponse,
     from: string | undefined,
     tries: number,
@@ -176,7 +176,7 @@ export class Logins {
 }
 
 function createMissingTokenError(
-  { label, auth }: Identity,
+  { label, auth }: VaultIdentity,
   answer: VaultResponse,
   { origin }: VaultClient,
 ): VaultError {

@@ -18,7 +18,7 @@ const ON_BY_DEFAULT = [
 ];
 
 /** Settings have Vault’s names. */
-export class Role {
+export class VaultRole {
   readonly mount: string;
   readonly name: string;
   readonly #data: Fields;
@@ -91,7 +91,7 @@ export type NameRefusal =
  * Vault’s `validateNames` (cert_util.go) for one DNS name or common name.
  * @returns undefined where the role signs it
  */
-export function checkName(role: Role, name: string): NameRefusal | undefined {
+export function checkRoleName(role: VaultRole, name: string): NameRefusal | undefined {
   const parts = name.split('@');
   let reduced = parts.at(-1) ?? '';
   const isWildcard = reduced.includes('*');
@@ -123,10 +123,10 @@ export function checkName(role: Role, name: string): NameRefusal | undefined {
 }
 
 /** Applies `cn_validations` after the rules for all names. */
-export function checkCommonName(role: Role, name: string): NameRefusal | undefined {
+export function checkCommonName(role: VaultRole, name: string): NameRefusal | undefined {
   const validations = role.list('cn_validations');
   if (validations.length === 1 && validations[0] === 'disabled') return undefined;
-  const refusal = checkName(role, name);
+  const refusal = checkRoleName(role, name);
   if (refusal !== undefined || validations.length === 0) return refusal;
   return validations.includes(name.includes('@') ? 'email' : 'hostname') ? undefined : 'validation';
 }
@@ -139,7 +139,7 @@ const isRequestUnchecked = (version = ''): boolean =>
  * Addresses outside `allowed_ip_sans_cidr` (only in OpenBao; empty allows any).
  * @param version OpenBao's
  */
-export function filterRefusedAddresses(role: Role, addresses: readonly string[], version?: string): string[] {
+export function filterRefusedAddresses(role: VaultRole, addresses: readonly string[], version?: string): string[] {
   const allowed = role.list('allowed_ip_sans_cidr');
   if (allowed.length === 0 || (role.isOn('use_csr_sans') && isRequestUnchecked(version))) return [];
   const ranges = new BlockList();

@@ -14,16 +14,16 @@ import { type CaSource, createFacts, type SourceOptions } from '../types.ts';
 import { assignRole, getRolePath, listLeafHosts, type RoleAssignment } from './assignments.ts';
 import { VaultClient } from './client.ts';
 import { confirmAddress } from './confirm-address.ts';
-import { type CredentialSources, describeCredentials, findCredential } from './credentials.ts';
+import { describeCredentials, findCredential, type VaultCredentialSources } from './credentials.ts';
 import { VaultError } from './errors.ts';
 import { mergeFindings, toFinding } from './findings.ts';
-import { evaluateHealth, type Health, readHealth } from './health.ts';
-import { type Identity, listIdentities } from './identity.ts';
+import { evaluateVaultHealth, type Health, readHealth } from './health.ts';
+import { listIdentities, type VaultIdentity } from './identity.ts';
 import { inspectLogin } from './inspect.ts';
 import { evaluateIssuers, type Issuer, readIssuer } from './issuer.ts';
 import { Logins } from './logins.ts';
 import { fillMount } from './path.ts';
-import { DEFAULT_BACKDATE, type Role } from './role.ts';
+import { DEFAULT_BACKDATE, type VaultRole } from './role.ts';
 import type { VaultSession } from './session.ts';
 import { signLeaf } from './sign.ts';
 
@@ -50,10 +50,10 @@ class VaultSource implements CertificateAuthority {
   readonly #options: VaultSourceOptions;
   readonly #vault: NonNullable<VaultSourceOptions['profile']['ca']['vault']>;
   readonly #client: VaultClient;
-  readonly #sources: CredentialSources;
+  readonly #sources: VaultCredentialSources;
   readonly #logins: Logins;
   /** Roles that could be read, by path. */
-  readonly #roles = new Map<string, Role>();
+  readonly #roles = new Map<string, VaultRole>();
   #trusted: Pick<AuthorityFacts, 'anchors' | 'chainPem'> | undefined;
   #confirmed: Promise<void> | undefined;
 
@@ -102,7 +102,7 @@ class VaultSource implements CertificateAuthority {
     const isForwarding = health.standby && isLoggedIn;
     facts.findings = mergeFindings([
       ...facts.findings,
-      ...evaluateHealth({ ...health, standby: isForwarding }, origin, backdate),
+      ...evaluateVaultHealth({ ...health, standby: isForwarding }, origin, backdate),
     ]);
     return facts;
   }
@@ -110,7 +110,7 @@ class VaultSource implements CertificateAuthority {
   /** Logs in all identities and checks what they may do. @returns whether one of them is logged in */
   async #inspectLogins(assignments: readonly RoleAssignment[], facts: AuthorityFacts): Promise<boolean> {
     if (assignments.length === 0) return false;
-    let identities: Identity[];
+    let identities: VaultIdentity[];
     try {
       identities = this.#identities(assignments);
     } catch (thrown) {
@@ -136,7 +136,7 @@ class VaultSource implements CertificateAuthority {
   }
 
   /** Names the command that gives a new host its login, before a prompt for the secret of a login that does not exist. */
-  async #introduce(identities: readonly Identity[]): Promise<void> {
+  async #introduce(identities: readonly VaultIdentity[]): Promise<void> {
     const { newHost, report } = this.#options;
     const name = newHost?.split('=')[0] ?? '';
     const own = identities.find(({ auth, subjects }) => auth !== 'token' && subjects.includes(name));
@@ -240,7 +240,7 @@ class VaultSource implements CertificateAuthority {
     return (await readIssuer(this.#client, assignment.mount, this.#getIssuer(assignment))).ca;
   }
 
-  #confirm(identities: readonly Identity[]): Promise<void> {
+  #confirm(identities: readonly VaultIdentity[]): Promise<void> {
     const { state, environment, interaction, now } = this.#options;
     this.#confirmed ??= confirmAddress({
       origin: this.#client.origin,
@@ -254,7 +254,7 @@ class VaultSource implements CertificateAuthority {
     return this.#confirmed;
   }
 
-  #identities(assignments: readonly RoleAssignment[]): Identity[] {
+  #identities(assignments: readonly RoleAssignment[]): VaultIdentity[] {
     const subjects = assignments.map(({ subject }) => subject);
     return listIdentities(this.#vault, subjects, this.#options.vault?.byVariable ?? {});
   }

@@ -8,7 +8,7 @@ import { unique } from '../../base/unique.ts';
 import { listLeafSpecs } from '../../plan/leaves.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { formatNamespaceFlag } from './errors.ts';
-import { type Identity, listIdentities } from './identity.ts';
+import { listIdentities, type VaultIdentity } from './identity.ts';
 import { buildPath, getSubject } from './path.ts';
 
 /** The commands that remove them. @param left the removed host; absent if the whole cluster was uninstalled */
@@ -23,7 +23,7 @@ export function listLoginRemovals(profile: Profile, left?: string): string[] {
 }
 
 /** Roles have the name of their id if `vault prepare` made them; Vault's own ids are random. */
-const getLoginPath = ({ auth, mount, name = '' }: Identity): string =>
+const getLoginPath = ({ auth, mount, name = '' }: VaultIdentity): string =>
   auth === 'userpass'
     ? buildPath('auth', mount, 'users', name)
     : buildPath('auth', mount, 'role', /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(name) ? 'ROLE' : name);

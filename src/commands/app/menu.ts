@@ -5,7 +5,7 @@ import { describeCluster, formatState, type SavedCluster } from '../../../compon
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { type MenuEntry, runHealthPrompt, runMenu } from '../../frontends/plain/menu.ts';
+import { type PlainMenuEntry, runHealthPrompt, runMenu } from '../../frontends/plain/menu.ts';
 import { createPrompter } from '../../frontends/plain/prompter.ts';
 import { formatDraftName } from '../../frontends/plain/wizard.ts';
 import type { MenuTools, MenuWork } from '../../runner/feature.ts';
@@ -29,7 +29,7 @@ export async function openMenu(io: CommandIo): Promise<boolean> {
   }
 }
 
-async function listHomeEntries(tools: AppTools): Promise<MenuEntry[]> {
+async function listHomeEntries(tools: AppTools): Promise<PlainMenuEntry[]> {
   const { io, services, prompter } = tools;
   const saved = await services.listProfiles();
   if (saved.length > 0) prompter.print('', t`Checking the saved clusters…`);
@@ -47,7 +47,7 @@ async function listHomeEntries(tools: AppTools): Promise<MenuEntry[]> {
     adopt: { run: async () => (await import('../../features/adopt/run.ts')).adoptWithPrompts(io, prompter) },
   };
   const [create, ...others] = HOME_ACTIONS.map(
-    ({ id, title, detail }): MenuEntry => ({
+    ({ id, title, detail }): PlainMenuEntry => ({
       label: title,
       detail:
         id === 'new' && draft !== undefined
@@ -61,7 +61,7 @@ async function listHomeEntries(tools: AppTools): Promise<MenuEntry[]> {
   // Answers that come through a pipe choose by these numbers, so that the order stays.
   return [
     ...(create === undefined ? [] : [create]),
-    ...clusters.map((cluster): MenuEntry => {
+    ...clusters.map((cluster): PlainMenuEntry => {
       const { name, status } = cluster;
       const label = `${name}: ${status === undefined ? t`its settings have an error` : formatState(status)}`;
       return {
@@ -82,7 +82,7 @@ async function listHomeEntries(tools: AppTools): Promise<MenuEntry[]> {
   ];
 }
 
-function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): MenuEntry[] {
+function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): PlainMenuEntry[] {
   const { io, services, prompter } = tools;
   const diagnosis = buildDiagnosisEntry(tools, name);
   const print = (line: string) => io.out(line);
@@ -92,7 +92,7 @@ function listClusterEntries(tools: MenuTools, { name, problem }: SavedCluster): 
     clone: { run: () => cloneProfile(tools, name) },
   };
   const isOffered = (id: string) => problem === undefined || id === 'delete' || id === 'settings';
-  const entries = CLUSTER_MENU.filter(({ id }) => isOffered(id)).map((item): MenuEntry => {
+  const entries = CLUSTER_MENU.filter(({ id }) => isOffered(id)).map((item): PlainMenuEntry => {
     const shown = { label: item.title, detail: item.detail };
     return 'plain' in item
       ? { ...shown, name: item.formerTitle, ...item.plain(tools, name) }

@@ -4,7 +4,7 @@ import type { DoctorJob, DoctorReport } from '../../../components/doctor-service
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
-import type { Menu, MenuEntry } from '../../frontends/plain/menu.ts';
+import type { Menu, PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { createInspectOptions } from './inspect-options.ts';
 
@@ -47,7 +47,10 @@ export async function advance(tools: MenuTools, step: GuideStep): Promise<Stop |
   return step;
 }
 
-export function buildGuideEntry(tools: MenuTools, start: () => GuideStep): Required<Pick<MenuEntry, 'run' | 'menu'>> {
+export function buildGuideEntry(
+  tools: MenuTools,
+  start: () => GuideStep,
+): Required<Pick<PlainMenuEntry, 'run' | 'menu'>> {
   const at: { stop?: Stop | undefined } = {};
   return {
     run: async () => {
@@ -63,7 +66,7 @@ export function buildGuideMenu(tools: MenuTools, at: { stop?: Stop | undefined }
     get title() {
       return at.stop?.kind === 'choice' ? cleanLine(at.stop.question) : t`Next step`;
     },
-    entries(): MenuEntry[] {
+    entries(): PlainMenuEntry[] {
       const { stop } = at;
       if (stop === undefined || stop.kind === 'exit') return [];
       if (stop.kind === 'choice')
@@ -74,7 +77,7 @@ export function buildGuideMenu(tools: MenuTools, at: { stop?: Stop | undefined }
           name: stop.choices.findIndex((each) => each.label === label) === index ? label : `${label} ${detail}`,
           ...buildGuideEntry(tools, next),
         }));
-      const actions = stop.actions.map(({ label, detail, next, replaces }): MenuEntry => {
+      const actions = stop.actions.map(({ label, detail, next, replaces }): PlainMenuEntry => {
         const replace = async () => {
           at.stop = (await advance(tools, next())) ?? stop;
         };
@@ -86,7 +89,7 @@ export function buildGuideMenu(tools: MenuTools, at: { stop?: Stop | undefined }
   };
 }
 
-export const buildEvidenceEntry = (tools: MenuTools, report: DoctorReport): MenuEntry => ({
+export const buildEvidenceEntry = (tools: MenuTools, report: DoctorReport): PlainMenuEntry => ({
   label: t`All evidence`,
   detail: t`and all explanations`,
   run: async () => printReport(tools, report, true),

@@ -9,7 +9,7 @@ import type { EndpointsTarget } from '../../doctor/report/suggest-commands.ts';
 import { createEventPrinter } from '../../frontends/event-printer.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { isInputEnded } from '../../frontends/plain/lines.ts';
-import { type Menu, type MenuEntry, runMenu } from '../../frontends/plain/menu.ts';
+import { type Menu, type PlainMenuEntry, runMenu } from '../../frontends/plain/menu.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { createAppServices } from '../app/services.ts';
@@ -26,7 +26,7 @@ export async function openDoctorMenu(io: CommandIo): Promise<boolean> {
 }
 
 /** Log lines, symptoms, endpoints and saved clusters. */
-export async function listDoctorEntries(tools: MenuTools): Promise<MenuEntry[]> {
+export async function listDoctorEntries(tools: MenuTools): Promise<PlainMenuEntry[]> {
   const { services } = tools;
   const { doctor } = services;
   const saved = (await services.listProfiles()).filter(({ problem }) => problem === undefined);
@@ -62,14 +62,14 @@ export async function listDoctorEntries(tools: MenuTools): Promise<MenuEntry[]> 
   ];
 }
 
-const buildTestEntry = (tools: MenuTools, context: GuideContext): MenuEntry => ({
+const buildTestEntry = (tools: MenuTools, context: GuideContext): PlainMenuEntry => ({
   label: t`Test a client`,
   detail: t`with its own settings, on its host`,
   ...buildGuideEntry(tools, () => startGuide(tools.services.doctor, context)),
 });
 
 /** Answers a pasted text, or goes on to the guide. */
-function buildPasteEntry(tools: MenuTools): Pick<MenuEntry, 'run' | 'menu'> {
+function buildPasteEntry(tools: MenuTools): Pick<PlainMenuEntry, 'run' | 'menu'> {
   const { doctor } = tools.services;
   let next: Menu | undefined;
   const follow = async (pasted: DoctorReport): Promise<Menu> => {
@@ -80,7 +80,7 @@ function buildPasteEntry(tools: MenuTools): Pick<MenuEntry, 'run' | 'menu'> {
     if (stop !== undefined) return buildGuideMenu(tools, { stop });
     printReport(tools, pasted);
     const { inspectable, findings } = pasted;
-    const entries: MenuEntry[] = [];
+    const entries: PlainMenuEntry[] = [];
     const isOpen = findings.every(({ certainty }) => certainty === 'possible');
     if (inspectable !== undefined && isOpen) {
       const run = () => ('profile' in inspectable ? inspect(tools, inspectable) : askEndpoints(tools, inspectable));
@@ -125,7 +125,7 @@ export function buildDiagnosisEntry(
   tools: MenuTools,
   name: string,
   report?: DoctorReport,
-): Required<Pick<MenuEntry, 'run' | 'menu'>> {
+): Required<Pick<PlainMenuEntry, 'run' | 'menu'>> {
   const { io, services } = tools;
   const inspect = async (before?: DoctorReport) => {
     report = await diagnose(tools, { profile: name }, before);

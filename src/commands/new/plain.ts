@@ -10,15 +10,15 @@ import { RememberedSecrets } from '../../ca/remembered-secrets.ts';
 import { replayOperation } from '../../features/replay/operations.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createPrompter, type Prompter } from '../../frontends/plain/prompter.ts';
-import { plainWizard } from '../../frontends/plain/wizard.ts';
+import { askWizardQuestions } from '../../frontends/plain/wizard.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import { formatError } from '../../frontends/text.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { wrapLines } from '../../terminal/plain-lines.ts';
 import { toProfileHost } from '../../wizard/hosts.ts';
+import { listAskedQuestions } from '../../wizard/sequence.ts';
 import { buildProfile } from '../../wizard/to-profile.ts';
 import type { Answers, WizardDraft } from '../../wizard/types.ts';
-import { listAskedQuestions } from '../../wizard/way.ts';
 import { prepareThenReplay } from '../app/prepare-then-replay.ts';
 import { createAppServices } from '../app/services.ts';
 
@@ -38,7 +38,7 @@ export async function runPlainWizard(
   const prompter = createPrompter(io);
   const interaction = await createInteraction(io);
   const context = await services.loadWizardContext();
-  const answers = await plainWizard(prompter, {
+  const answers = await askWizardQuestions(prompter, {
     ...services,
     context: { ...context, takenNames: context.takenNames.filter((name) => name !== before) },
     ...(preset === undefined ? { draft: await services.loadDraft() } : { preset }),

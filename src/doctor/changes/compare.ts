@@ -2,7 +2,7 @@
 
 import { t } from '../../base/language.ts';
 import type { EtcdMember } from '../../etcd/members.ts';
-import type { HealthyCluster, HostRecord } from '../../state/last-healthy.ts';
+import type { HealthyCluster, HealthyHost } from '../../state/last-healthy.ts';
 
 export interface Change {
   /** Member name; absent for a change of the cluster's members. */
@@ -18,7 +18,7 @@ export interface Change {
 }
 
 export interface PresentHost {
-  record: HostRecord;
+  record: HealthyHost;
   /** Its clock minus this computer's. */
   skewMs: number;
   /** Paths about which the host was asked: another one that is not known may still be there. */
@@ -32,7 +32,7 @@ const BOOT_TOLERANCE_MS = 60_000;
 
 const PROGRAMS: Readonly<Record<string, string>> = { etcd: 'etcd', openssl: 'OpenSSL', kernel: 'Linux' };
 
-export function compareHost(host: string, before: HostRecord, present: PresentHost): Change[] {
+export function compareHost(host: string, before: HealthyHost, present: PresentHost): Change[] {
   const { record: now } = present;
   return [
     ...compareFiles(before, present),
@@ -51,7 +51,7 @@ export function compareHost(host: string, before: HostRecord, present: PresentHo
   ].map((change) => ({ host, ...change }));
 }
 
-function compareFiles(before: HostRecord, { record, skewMs, asked, changedAt }: PresentHost): Change[] {
+function compareFiles(before: HealthyHost, { record, skewMs, asked, changedAt }: PresentHost): Change[] {
   const paths = new Set([...Object.keys(before.files), ...Object.keys(record.files)]);
   return [...paths].flatMap((path) => {
     const [was, is] = [before.files[path], record.files[path]];
@@ -70,7 +70,7 @@ function compareFiles(before: HostRecord, { record, skewMs, asked, changedAt }: 
 }
 
 /** Files about which the host is asked are compared by their content. */
-function compareUnits({ files, unitFiles: was }: HostRecord, { unitFiles: is }: HostRecord): Change[] {
+function compareUnits({ files, unitFiles: was }: HealthyHost, { unitFiles: is }: HealthyHost): Change[] {
   const added = is.filter((path) => !was.includes(path) && files[path] === undefined);
   const gone = was.filter((path) => !is.includes(path) && files[path] === undefined);
   return [
@@ -80,7 +80,7 @@ function compareUnits({ files, unitFiles: was }: HostRecord, { unitFiles: is }: 
 }
 
 /** Settings that are in the file count at the next start. */
-const compareSettings = (before: HostRecord['settings'], now: HostRecord['settings']): Change[] =>
+const compareSettings = (before: HealthyHost['settings'], now: HealthyHost['settings']): Change[] =>
   before === undefined || now === undefined
     ? []
     : compareTexts(before, now, (flag, was, is) =>
@@ -111,7 +111,7 @@ function compareAddresses(before: readonly string[], now: readonly string[]): Ch
   return added === '' ? [] : [{ what: t`address ${added} is new` }];
 }
 
-const compareBoots = ({ bootedAt: was }: HostRecord, { bootedAt: is }: HostRecord): Change[] =>
+const compareBoots = ({ bootedAt: was }: HealthyHost, { bootedAt: is }: HealthyHost): Change[] =>
   was === undefined || is === undefined || is - was < BOOT_TOLERANCE_MS
     ? []
     : [{ what: t`the host was restarted`, at: is }];

@@ -3,7 +3,7 @@
 import { cleanTexts } from '../../base/clean.ts';
 import type { FactQuestions, HostFacts } from '../../base/facts.ts';
 import { describeHost, describeSettings } from '../../state/describe-host.ts';
-import type { HealthyCluster, HostRecord } from '../../state/last-healthy.ts';
+import type { HealthyCluster, HealthyHost } from '../../state/last-healthy.ts';
 import type { Evidence, MemberEvidence, SinceHealthy } from '../evidence.ts';
 import { getMemberList, hasKnownSettings } from '../queries.ts';
 import { compareHost, compareMembers } from './compare.ts';
@@ -30,7 +30,7 @@ export function listChanges(
 }
 
 /** With what the next start would use: a member that is down has nothing in force. */
-function describePresent(member: MemberEvidence, facts: HostFacts, at: number): HostRecord {
+function describePresent(member: MemberEvidence, facts: HostFacts, at: number): HealthyHost {
   const { settings: _, ...record } = describeHost(facts, at);
   const settings = member.settings.map((each) => ({ ...each, value: each.onDisk?.value ?? each.value }));
   return {
@@ -65,7 +65,7 @@ export function recordHealthy(evidence: Evidence, before: HealthyCluster | undef
  * A running member has not read settings that were changed after its start: they may still keep it from starting. Certificates are read
  * at each handshake.
  */
-function keepUnread(now: HostRecord, facts: HostFacts, before: HostRecord | undefined): HostRecord {
+function keepUnread(now: HealthyHost, facts: HostFacts, before: HealthyHost | undefined): HealthyHost {
   const started = Math.max(0, ...facts.etcdProcesses.map(({ startedAt = 0 }) => startedAt));
   const files = Object.entries(now.files).map(([path, file]) => {
     const { changedAt = 0, content = '' } = facts.files[path] ?? {};

@@ -5,23 +5,23 @@ import { t } from '../../base/language.ts';
 import { acceptsCommonName, describeDates, findServerDateFault, isVerified, provideName } from './check-server.ts';
 import type { ClientFileEvidence, ClientTest, Probe } from './evidence.ts';
 import {
-  type Check,
+  type ClientCheck,
   convertFile,
   type Failure,
   fixServer,
-  formatAddress,
+  formatProbeAddress,
   hasUsage,
   isSecure,
   isUnread,
   shortenName,
 } from './failure.ts';
-import { getServerIssuer, isAcceptable, isOfNamesake, listCaFiles, provideCertificate } from './right-files.ts';
+import { getServerIssuer, hasCaWithSameName, isAcceptable, listCaFiles, provideCertificate } from './find-files.ts';
 
 /** False once etcd has answered. Without a request, only the certificate can be checked. */
 const mayBeRefused = ({ port, answer }: Probe): boolean =>
   port.asksCertificate !== false && port.plain === 'tls' && (answer === undefined || answer.kind === 'closed');
 
-export const checkDates: Check = (test, probe) => {
+export const checkDates: ClientCheck = (test, probe) => {
   if (!isSecure(probe)) return 'irrelevant';
   const [own] = test.files.certificate?.certificates ?? [];
   const failure = findServerDateFault(test, probe);
@@ -31,7 +31,7 @@ export const checkDates: Check = (test, probe) => {
   return found && { ...found, setting };
 };
 
-export const checkAccepted: Check = (test, probe) => {
+export const checkAccepted: ClientCheck = (test, probe) => {
   if (!isSecure(probe)) return 'irrelevant';
   if (isUnread(test.config, 'certificate', 'key')) return 'skipped';
   if (!mayBeRefused(probe)) return undefined;
@@ -50,7 +50,7 @@ export const checkAccepted: Check = (test, probe) => {
     fact:
       misplaced.length > 0
         ? t`${program.name} ignores this setting as it is written.`
-        : t`${formatAddress(probe)} refused a connection without one.`,
+        : t`${formatProbeAddress(probe)} refused a connection without one.`,
     setting: misplaced[0]?.setting,
     fix:
       misplaced.length > 0 ? { words: t`Correct the setting.`, edits: misplaced.flatMap(({ edits }) => edits) } : fix,
@@ -97,7 +97,7 @@ function explainRefusal(
     };
   }
   if (answer?.kind !== 'closed') return undefined;
-  if (isOfNamesake(test, file))
+  if (hasCaWithSameName(test, file))
     return {
       id: 'ca-same-name-other-key',
       title: t`${name}’s certificate is from another CA with the same name`,
@@ -127,13 +127,13 @@ const REFUSES_COMMON_NAME = /CommonName of client/;
 const WANTS_LOGIN = /user name is empty/;
 const IS_DENIED = /permission denied|invalid auth token|authentication/;
 
-export const checkRequest: Check = (test, probe) => {
+export const checkRequest: ClientCheck = (test, probe) => {
   const { program, api, path = '', hasLogin } = test.config;
   const { answer, port } = probe;
   if (answer === undefined) return 'skipped';
   const { status, text } = 'status' in answer ? answer : { status: 0, text: '' };
   if (answer.kind === 'ok' || REFUSES_COMMON_NAME.test(text) || IS_DENIED.test(text)) return undefined;
-  const address = formatAddress(probe);
+  const address = formatProbeAddress(probe);
   const ofServer = (id: string, title: string, fact: string, words: string): Failure => ({
     ...{ id, title, fact, certainty: 'likely', isOnServer: true },
     fix: fixServer(test, words),
@@ -196,7 +196,7 @@ export const checkRequest: Check = (test, probe) => {
   };
 };
 
-export const checkLimits: Check = (test, probe) => {
+export const checkLimits: ClientCheck = (test, probe) => {
   const { config, files } = test;
   const { name, limits } = config.program;
   const { answer, endpoint, port } = probe;

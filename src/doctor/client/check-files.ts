@@ -2,8 +2,16 @@
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
 import { type ClientFileEvidence, type ClientFileRole, type ClientTest, FILE_ROLES, type Probe } from './evidence.ts';
-import { type Check, convertFile, type Failure, isSecure, type Remedy, ROLE_NAMES, shortenName } from './failure.ts';
-import { findKeyFile, provideCa, provideCertificate } from './right-files.ts';
+import {
+  type ClientCheck,
+  convertFile,
+  type Failure,
+  isSecure,
+  type Remedy,
+  ROLE_NAMES,
+  shortenName,
+} from './failure.ts';
+import { findKeyFile, provideCa, provideCertificate } from './find-files.ts';
 
 type FileCheck = (
   test: ClientTest,
@@ -16,7 +24,7 @@ type FileCheck = (
 const usesFiles = (test: ClientTest, probe: Probe): boolean =>
   Object.keys(test.files).length > 0 && (isSecure(probe) || probe.port.plain !== 'http');
 
-function checkEach(check: FileCheck, test: ClientTest, probe: Probe): ReturnType<Check> {
+function checkEach(check: FileCheck, test: ClientTest, probe: Probe): ReturnType<ClientCheck> {
   if (!usesFiles(test, probe)) return 'irrelevant';
   for (const role of FILE_ROLES) {
     const file = test.files[role];
@@ -87,7 +95,7 @@ function grantAccess({ service, sudo }: ClientTest, { path, blockedAt }: ClientF
   return commands.map((each) => `${sudo}${quoteAll([...each, blockedAt.path])}`);
 }
 
-export const checkReadable: Check = (test, probe) => checkEach(findUnreadable, test, probe);
+export const checkReadable: ClientCheck = (test, probe) => checkEach(findUnreadable, test, probe);
 
 function describeContent({ path, form, blocks = [], damage, certificates: [first], key }: ClientFileEvidence): string {
   if (damage !== undefined) return `${path}: ${damage}.`;
@@ -142,9 +150,9 @@ function findUnusableKey(test: ClientTest, probe: Probe, { key, path }: ClientFi
   };
 }
 
-export const checkRoles: Check = (test, probe) => checkEach(findWrongContent, test, probe);
+export const checkRoles: ClientCheck = (test, probe) => checkEach(findWrongContent, test, probe);
 
-export const checkKey: Check = (test, probe) => {
+export const checkKey: ClientCheck = (test, probe) => {
   const { certificate, key } = test.files;
   const { config } = test;
   const { name } = config.program;

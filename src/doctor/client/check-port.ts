@@ -2,13 +2,13 @@
 import { capitalize } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { ClientTest, Probe } from './evidence.ts';
-import { type Check, type Failure, fixServer, formatAddress, isSecure, type Remedy } from './failure.ts';
-import { provideCa, provideCertificate } from './right-files.ts';
+import { type ClientCheck, type Failure, fixServer, formatProbeAddress, isSecure, type Remedy } from './failure.ts';
+import { provideCa, provideCertificate } from './find-files.ts';
 
-export const checkTcp: Check = (test, probe) => {
+export const checkTcp: ClientCheck = (test, probe) => {
   const { stage, code = '', said } = probe.port;
   if (stage !== 'dns' && stage !== 'tcp') return undefined;
-  const address = formatAddress(probe);
+  const address = formatProbeAddress(probe);
   const failure = {
     title: t`${test.config.program.name} cannot reach ${address}`,
     fact: `${capitalize(said ?? '')}.`,
@@ -41,11 +41,11 @@ function turnOnTls(test: ClientTest, probe: Probe): Remedy {
   };
 }
 
-export const checkProtocol: Check = (test, probe) => {
+export const checkProtocol: ClientCheck = (test, probe) => {
   const { config } = test;
   const { name } = config.program;
   const { plain, stage, said } = probe.port;
-  const address = formatAddress(probe);
+  const address = formatProbeAddress(probe);
   const setting = config.scheme ?? probe.endpoint.setting;
   if (plain === 'tls' && !isSecure(probe)) {
     const ignored = config.ignored.find(({ role }) => role === 'scheme');
@@ -88,7 +88,7 @@ function findClientPort({ cluster }: ClientTest, { peers, endpoint: { url } }: P
   return parsePort(member?.clientUrls[0]) || undefined;
 }
 
-export const checkClientPort: Check = (test, probe): Failure | undefined => {
+export const checkClientPort: ClientCheck = (test, probe): Failure | undefined => {
   const { endpoint, peers, answer } = probe;
   // A peer port also serves /version, which may be all that a command asks for. A proxy passes on any request.
   const isProxy = test.config.api === 'http' && test.config.program.reload !== 'rerun';
@@ -97,7 +97,7 @@ export const checkClientPort: Check = (test, probe): Failure | undefined => {
   // A peer port with its own CA rejects clients, so only the port number identifies it.
   const isByNumber = answer?.kind !== 'error' && (known !== undefined || parsePort(endpoint.url) === 2380);
   if (peers === undefined && !isByNumber) return undefined;
-  const address = formatAddress(probe);
+  const address = formatProbeAddress(probe);
   return {
     id: 'client-dials-peer-port',
     certainty: peers === undefined && known === undefined ? 'likely' : 'proved',

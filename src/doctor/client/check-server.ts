@@ -13,7 +13,7 @@ import type { VerifyCode } from '../../pki/problems.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
 import type { ClientTest, Probe } from './evidence.ts';
 import {
-  type Check,
+  type ClientCheck,
   choosePath,
   type Failure,
   fixServer,
@@ -23,7 +23,7 @@ import {
   runShell,
   shortenName,
 } from './failure.ts';
-import { findCaFile, getServerIssuer, isTrusted, listCaFiles, listChainProblems, provideCa } from './right-files.ts';
+import { findCaFile, getServerIssuer, isTrusted, listCaFiles, listChainProblems, provideCa } from './find-files.ts';
 
 export const isVerified = ({ config }: ClientTest, { port }: Probe): boolean =>
   config.verifies && port.chain.length > 0;
@@ -48,7 +48,7 @@ const CHAIN_CAUSES: Partial<Record<VerifyCode, string>> = {
   'incompatible-usage': 'peer-without-client-auth',
 };
 
-export const checkChain: Check = (test, probe) => {
+export const checkChain: ClientCheck = (test, probe) => {
   if (!isSecure(probe) || !test.config.verifies) return 'irrelevant';
   if (!isVerified(test, probe) || isUnread(test.config, 'ca')) return 'skipped';
   const { name } = test.config.program;
@@ -233,7 +233,7 @@ export function acceptsCommonName({ config }: ClientTest, leaf: CertificateInfo,
   return isCompared && isCommonNameMatch(leaf.commonName ?? '', name);
 }
 
-export const checkName: Check = (test, probe) => {
+export const checkName: ClientCheck = (test, probe) => {
   const { program, serverName } = test.config;
   const { name } = probe.endpoint;
   const [leaf] = probe.port.chain;

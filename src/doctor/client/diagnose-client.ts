@@ -11,10 +11,10 @@ import { checkKey, checkReadable, checkRoles } from './check-files.ts';
 import { checkClientPort, checkProtocol, checkTcp } from './check-port.ts';
 import { checkChain, checkName } from './check-server.ts';
 import { type ClientTest, FILE_ROLES, type Probe } from './evidence.ts';
-import { type Check, type Failure, fixServer, formatAddress, ROLE_NAMES } from './failure.ts';
+import { type ClientCheck, type Failure, fixServer, formatProbeAddress, ROLE_NAMES } from './failure.ts';
 import type { ClientChange } from './types.ts';
 
-const CHECKS: readonly { id: string; title: string; run: Check }[] = [
+const CHECKS: readonly { id: string; title: string; run: ClientCheck }[] = [
   { id: 'files', title: t`files are readable`, run: checkReadable },
   { id: 'roles', title: t`each file is in the right role`, run: checkRoles },
   { id: 'key', title: t`key matches certificate`, run: checkKey },
@@ -123,7 +123,7 @@ function createFinding(group: readonly Required<Outcome>[], causes: readonly Cau
       id: failure.id,
       title: toSentence(failure.title),
       certainty: failure.certainty ?? 'proved',
-      hosts: isOnServer ? unique(group.map(({ probe }) => formatAddress(probe))) : [''],
+      hosts: isOnServer ? unique(group.map(({ probe }) => formatProbeAddress(probe))) : [''],
       ...((setting || !isOnServer) && { source }),
       evidence: unique(group.map((each) => toSentence(each.failure.fact))),
       explanation: causes.find(({ id }) => id === failure.id)?.explanation ?? '',

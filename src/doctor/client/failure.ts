@@ -33,7 +33,7 @@ export interface Failure {
 }
 
 /** @returns undefined if it passes; 'skipped' if it could not be made; 'irrelevant' if it does not apply to this client */
-export type Check = (test: ClientTest, probe: Probe) => Failure | 'skipped' | 'irrelevant' | undefined;
+export type ClientCheck = (test: ClientTest, probe: Probe) => Failure | 'skipped' | 'irrelevant' | undefined;
 
 export const ROLE_NAMES: Readonly<Record<ClientFileRole, string>> = {
   ca: t`CA file`,
@@ -41,7 +41,7 @@ export const ROLE_NAMES: Readonly<Record<ClientFileRole, string>> = {
   key: t`key`,
 };
 
-export const formatAddress = ({ endpoint }: Probe): string => endpoint.url.replace(/^https?:\/\//, '');
+export const formatProbeAddress = ({ endpoint }: Probe): string => endpoint.url.replace(/^https?:\/\//, '');
 
 export const isSecure = ({ endpoint }: Probe): boolean => endpoint.url.startsWith('https:');
 

@@ -30,7 +30,7 @@ export interface CredentialSources {
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns evidence and the credentials to dial with. File problems become evidence, not errors. Only `credentials` contains the key. */
-export async function readClientFiles(
+export async function readLocalClientFiles(
   given: CredentialSources,
   environment: Environment,
 ): Promise<{ evidence: ClientEvidence; credentials: DialCredentials }> {

@@ -9,11 +9,11 @@ import { getErrorCode } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { unlessAborted } from '../../base/parallel.ts';
 import {
-  type Address,
   type Dial,
-  firstBytes,
+  type EndpointAddress,
   openTcp,
   parseAddress,
+  readFirstBytes,
   TIMEOUTS,
   type Timeouts,
 } from '../../etcd-client/connect.ts';
@@ -26,7 +26,7 @@ import { type Hello, selectCredentials, sendHello, toChainEvidence, toDialEviden
 export type DialTarget = Pick<DialEvidence, 'from' | 'to' | 'port' | 'url'>;
 type Certificate = DialEvidence['certificate'];
 
-export interface DialOptions {
+export interface PortInspectionOptions {
   credentials: DialCredentials;
   dial?: Dial | undefined;
   timeouts?: Partial<Timeouts> | undefined;
@@ -46,14 +46,14 @@ const SILENCE_MS = 800;
  * and time (`timeouts`), stops at once when aborted, and changes nothing on the server.
  * @throws only the signal's reason when aborted
  */
-export async function inspectPort(target: DialTarget, options: DialOptions): Promise<DialEvidence[]> {
+export async function inspectPort(target: DialTarget, options: PortInspectionOptions): Promise<DialEvidence[]> {
   const { signal } = options;
   signal?.throwIfAborted();
-  const look = new PortInspection(target, options);
+  const inspection = new PortInspection(target, options);
   try {
-    return await unlessAborted(look.run(), signal);
+    return await unlessAborted(inspection.run(), signal);
   } finally {
-    look.close();
+    inspection.close();
   }
 }
 
@@ -66,15 +66,15 @@ type PartialDial = Partial<DialEvidence>;
 
 class PortInspection {
   readonly #target: DialTarget;
-  readonly #options: DialOptions;
+  readonly #options: PortInspectionOptions;
   readonly #timeouts: Timeouts;
   readonly #open = new Set<Duplex>();
   readonly #began = performance.now();
   #closed = false;
-  #address: Address = { host: '', port: 0, secure: true };
+  #address: EndpointAddress = { host: '', port: 0, secure: true };
   #reachedAddress: string | undefined;
 
-  constructor(target: DialTarget, options: DialOptions) {
+  constructor(target: DialTarget, options: PortInspectionOptions) {
     this.#target = target;
     this.#options = options;
     this.#timeouts = { ...TIMEOUTS, ...options.timeouts };
@@ -207,11 +207,11 @@ class PortInspection {
 
   async #probePlain(raw: Duplex, late = 0): Promise<PlainAnswer> {
     const question = `GET /version HTTP/1.1\r\nHost: ${this.#address.host}\r\nConnection: close\r\n\r\n`;
-    const { said, ended } = await firstBytes(raw, question, this.#getTimeout(late));
-    const head = said.toString('latin1');
+    const { received, ended } = await readFirstBytes(raw, question, this.#getTimeout(late));
+    const head = received.toString('latin1');
     const answer = (plain: PlainAnswer['plain'], what: string) => ({ plain, said: this.#describe(what) });
-    if (said[0] === 0x15 || head.includes('HTTPS server')) return answer('tls', t`speaks TLS`);
-    if (head.startsWith('HTTP/') || isHttp2Frame(said)) return answer('http', t`speaks plain http: TLS is off`);
+    if (received[0] === 0x15 || head.includes('HTTPS server')) return answer('tls', t`speaks TLS`);
+    if (head.startsWith('HTTP/') || isHttp2Frame(received)) return answer('http', t`speaks plain http: TLS is off`);
     if (head !== '') return answer('other', t`speaks neither TLS nor http: "${head.trim().slice(0, 60)}"`);
     return ended === 'closed'
       ? answer('closed', t`accepts connections and closes them without an answer`)

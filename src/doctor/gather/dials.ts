@@ -5,13 +5,13 @@ import { isIP } from 'node:net';
 import { t } from '../../base/language.ts';
 import { forEachHost } from '../../base/parallel.ts';
 import { parseAddress, TIMEOUTS, type Timeouts } from '../../etcd-client/connect.ts';
+import { dialMatrix } from '../../health/connectivity.ts';
 import { dialFrom } from '../../health/link.ts';
-import { dialMatrix } from '../../health/reach.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { DialEvidence } from '../evidence.ts';
 import { hasReachedTls } from '../queries.ts';
 import type { DialCredentials } from './client.ts';
-import { type DialOptions, type DialTarget, inspectPort } from './dial.ts';
+import { type DialTarget, inspectPort, type PortInspectionOptions } from './dial.ts';
 
 export interface DialsRequest {
   members: readonly { name: string; clientUrl?: string | undefined; peerUrl?: string | undefined }[];
@@ -34,7 +34,7 @@ const MAX_PER_HOST = 6;
 
 interface Job {
   target: DialTarget;
-  certificates?: DialOptions['certificates'];
+  certificates?: PortInspectionOptions['certificates'];
   /** Dials from its host; absent: from this computer. */
   transport?: Transport;
   dials: DialEvidence[];
@@ -62,11 +62,11 @@ export async function gatherDials(given: DialsRequest): Promise<DialEvidence[]> 
       // Only this computer asks a peer port for its members.
       .map((job): Job => ({ ...job, transport, certificates: job.target.port === 'peer' ? [] : [certificate] })),
   );
-  const look = async (job: Job) => report(job, await runJob(job, request), request);
+  const inspect = async (job: Job) => report(job, await runJob(job, request), request);
   await Promise.all([
-    forEachHost(fromHere, look, MAX_CONCURRENT),
+    forEachHost(fromHere, inspect, MAX_CONCURRENT),
     ...fromHosts.map(async (jobs) => {
-      await forEachHost(jobs, look, MAX_PER_HOST);
+      await forEachHost(jobs, inspect, MAX_PER_HOST);
       await dialWithoutForwarding(jobs, request);
     }),
   ]);

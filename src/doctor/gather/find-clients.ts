@@ -8,7 +8,7 @@ import { CLIENTS, readClientConfigs } from '../client/read/index.ts';
 import { HostScripts } from './client-check/remote-host.ts';
 
 /** The file's text is not kept: it may hold passwords. */
-export interface ClientFile {
+export interface ClientConfigFile {
   /** As in the table of clients. */
   id: string;
   name: string;
@@ -18,7 +18,7 @@ export interface ClientFile {
 const TIMEOUT_MS = 15_000;
 
 /** Read-only. @throws WizardError as `exec` does */
-export async function findClientFiles(transport: Transport, signal: AbortSignal): Promise<ClientFile[]> {
+export async function findClientFiles(transport: Transport, signal: AbortSignal): Promise<ClientConfigFile[]> {
   const processes = CLIENTS.flatMap(({ program }) => program.service ?? []).join('|');
   const records = await new HostScripts(transport, signal).run(FIND_CLIENTS_SCRIPT, {
     args: [processes, ...CLIENTS.flatMap(({ paths }) => paths)],

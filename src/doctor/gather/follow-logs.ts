@@ -7,12 +7,12 @@ import FOLLOW_LOGS_SCRIPT from '../../hosts/scripts/follow-logs.sh';
 import type { Transport } from '../../hosts/transport.ts';
 import type { LogLine } from '../evidence.ts';
 import { parseLine } from '../log/read.ts';
-import { encodeQuestions, type Question } from './host-questions.ts';
+import { encodeQuestions, type HostQuestion } from './host-questions.ts';
 
 export interface FollowRequest {
   /** The member's name, which its lines carry. */
   name: string;
-  logs: readonly Question[];
+  logs: readonly HostQuestion[];
   /** The script ends by itself after this time, in case the connection is lost without notice. */
   seconds: number;
   signal: AbortSignal;

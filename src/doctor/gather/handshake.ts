@@ -3,14 +3,20 @@
 import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import { getErrorCode } from '../../base/errors.ts';
-import { type Address, openTls, type Secured, secureContextOf, type Timeouts } from '../../etcd-client/connect.ts';
-import { EndpointError, httpFailure, tlsFailure } from '../../etcd-client/failure.ts';
+import {
+  type EndpointAddress,
+  getSecureContext,
+  openTls,
+  type Secured,
+  type Timeouts,
+} from '../../etcd-client/connect.ts';
+import { createHttpError, createTlsError, EndpointError } from '../../etcd-client/failure.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
 import type { DialEvidence } from '../evidence.ts';
 import { queryEtcd } from './exchange.ts';
 
 export interface HandshakeAttempt {
-  address: Address;
+  address: EndpointAddress;
   port: DialEvidence['port'];
   /** Presented credentials, with or without a certificate. */
   credentials: Partial<TlsCredentials>;
@@ -49,7 +55,7 @@ export async function attemptHandshake(
  */
 export async function readChain(
   raw: Duplex,
-  address: Address,
+  address: EndpointAddress,
   own: Partial<TlsCredentials>,
   timeoutMs: number,
 ): Promise<string[]> {
@@ -79,10 +85,10 @@ function createChainContext({ certPem, keyPem }: Partial<TlsCredentials>): Secur
 /** Without a client certificate, an unusable CA file counts as our rejection and does not stop the inspection. */
 function createContext(credentials: Partial<TlsCredentials>): { context: SecureContext; failure?: EndpointError } {
   try {
-    return { context: secureContextOf(credentials) };
+    return { context: getSecureContext(credentials) };
   } catch (error) {
     if (credentials.certPem !== undefined || !(error instanceof EndpointError)) throw error;
-    return { context: secureContextOf({}), failure: error };
+    return { context: getSecureContext({}), failure: error };
   }
 }
 
@@ -110,8 +116,8 @@ async function tryOnce(
   } catch (error) {
     const code = getErrorCode(error);
     if (/^(?:ETIMEDOUT|ERR_TOO_LARGE|ERR_CUT_OFF|HPE_.*)$/.test(code))
-      return { ...found, ...toFailure(httpFailure(error, address.host)) };
-    const failure = tlsFailure(secured.ending ?? error, { host: address.host, clientCertificate, finished: true });
+      return { ...found, ...toFailure(createHttpError(error, address.host)) };
+    const failure = createTlsError(secured.ending ?? error, { host: address.host, clientCertificate, finished: true });
     return { ...found, ...toFailure(failure), stage: 'after-handshake' };
   }
 }

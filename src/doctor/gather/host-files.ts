@@ -143,7 +143,7 @@ export function buildDataDir(found: FileReport, path: string): NonNullable<Membe
   const { mode, owner, denied } = readMetadata(found, path);
   const [blocks = '', fsType] = found.all('room', path)[0] ?? [];
   const [size = 0, free = Number.NaN, files = 0, freeFiles] = blocks.split(' ').map(Number);
-  const [alien, whose = ''] = found.all('alien', path)[0] ?? [];
+  const [alien, alienOwner = ''] = found.all('alien', path)[0] ?? [];
   const [database] = found.all('space', path)[0] ?? [];
   return {
     path,
@@ -157,6 +157,6 @@ export function buildDataDir(found: FileReport, path: string): NonNullable<Membe
     readOnly: found.has('readonly', path) || undefined,
     dbBytes: Number(database) || undefined,
     denied,
-    alien: alien === undefined ? undefined : { path: alien, owner: whose },
+    alien: alien === undefined ? undefined : { path: alien, owner: alienOwner },
   };
 }

@@ -17,10 +17,10 @@ export const FILE_FLAGS: readonly [role: FileRole, flag: string, secret?: true][
   ['client-cert-of-server', 'client-cert-file'],
 ];
 
-export type Question = readonly [kind: string, value: string, ...more: string[]];
+export type HostQuestion = readonly [kind: string, value: string, ...more: string[]];
 
 /** Questions are tab-separated lines; real paths contain neither tabs nor line breaks. */
-export const encodeQuestions = (questions: readonly Question[]): Buffer =>
+export const encodeQuestions = (questions: readonly HostQuestion[]): Buffer =>
   Buffer.from(
     [...questions, ['end', '']]
       .filter((words) => words.every((word) => !/[\t\n\r\0]/.test(word)))
@@ -34,14 +34,14 @@ export interface InspectionTarget {
   found: Discovery;
 }
 
-export function listQuestions(target: InspectionTarget): Question[] {
+export function listQuestions(target: InspectionTarget): HostQuestion[] {
   const { etcd } = target;
   const user = etcd && getTestUser(etcd);
   return [
     ...(etcd?.container?.mounts ?? []).map(
-      ({ containerPath, hostPath }): Question => ['mount', containerPath, hostPath],
+      ({ containerPath, hostPath }): HostQuestion => ['mount', containerPath, hostPath],
     ),
-    ...(etcd?.container?.roots ?? []).map((root): Question => ['root', root]),
+    ...(etcd?.container?.roots ?? []).map((root): HostQuestion => ['root', root]),
     ...(user?.ids === undefined ? [] : ([['ids', user.ids, user.groups ?? '']] as const)),
     ...(user === undefined ? [] : ([['user', user.name]] as const)),
     ...(etcd ? listFileQuestions(etcd) : []),
@@ -80,8 +80,8 @@ const toTestUser = (uid: number, gid: number, groups = '') => ({
 });
 
 /** Asks for each path once per kind: certificate and key may share a file. */
-function listFileQuestions(etcd: EtcdInstance): Question[] {
-  const asked = (kind: string, { path, inside, from }: FileLocation): Question =>
+function listFileQuestions(etcd: EtcdInstance): HostQuestion[] {
+  const asked = (kind: string, { path, inside, from }: FileLocation): HostQuestion =>
     // Mounted data is on the host's disk, so the host's path is reported.
     inside === undefined || (kind === 'data' && from !== undefined)
       ? [kind, path]
@@ -105,7 +105,7 @@ export function locateSetting(etcd: EtcdInstance, flag: string): FileLocation | 
   return place?.path.startsWith('/') ? place : undefined;
 }
 
-function listLogQuestions({ etcd, others, found }: InspectionTarget): Question[] {
+function listLogQuestions({ etcd, others, found }: InspectionTarget): HostQuestion[] {
   // Another instance that should run but does not may be the cause.
   const failing = others.filter(
     (each) =>
@@ -117,7 +117,7 @@ function listLogQuestions({ etcd, others, found }: InspectionTarget): Question[]
 }
 
 /** Where an etcd instance logs. */
-export function listOwnLogs({ process, manager, effective }: EtcdInstance): Question[] {
+export function listOwnLogs({ process, manager, effective }: EtcdInstance): HostQuestion[] {
   const outputs = effective.settings.find(({ flag }) => flag === 'log-outputs')?.value.split(',') ?? [];
   const files = [
     process?.output ?? '',
@@ -126,11 +126,11 @@ export function listOwnLogs({ process, manager, effective }: EtcdInstance): Ques
   ];
   return [
     ...listJournalQuestions(manager),
-    ...[...new Set(files)].filter(Boolean).map((path): Question => ['log', path]),
+    ...[...new Set(files)].filter(Boolean).map((path): HostQuestion => ['log', path]),
   ];
 }
 
-function listJournalQuestions(manager: EtcdInstance['manager']): Question[] {
+function listJournalQuestions(manager: EtcdInstance['manager']): HostQuestion[] {
   switch (manager?.kind) {
     case 'systemd':
       return [['journal', `${manager.name}.service`, manager.invocation ?? '']];

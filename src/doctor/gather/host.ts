@@ -20,12 +20,12 @@ import { parseLogs } from './host-logs.ts';
 import {
   encodeQuestions,
   getTestUser,
+  type HostQuestion,
   type InspectionTarget,
   listFiles,
   listOwnLogs,
   listQuestions,
   locateSetting,
-  type Question,
 } from './host-questions.ts';
 import { DEFAULT_QUESTIONS } from './lookups.ts';
 import { buildMemberEvidence, describeOther } from './member-evidence.ts';
@@ -45,7 +45,7 @@ export interface HostEvidence {
   lines: LogLine[];
   gaps: Evidence['gaps'];
   /** Where the member logs. */
-  logs?: Question[];
+  logs?: HostQuestion[];
 }
 
 const FILES_TIMEOUT_MS = 30_000;

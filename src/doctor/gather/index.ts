@@ -13,7 +13,7 @@ import type { Transport } from '../../hosts/transport.ts';
 import type { DialEvidence, Evidence, LogLine, MemberEvidence } from '../evidence.ts';
 import { type EmitCheck, THIS_COMPUTER } from '../progress.ts';
 import { getMemberList } from '../queries.ts';
-import { type CredentialSources, readClientFiles } from './client.ts';
+import { type CredentialSources, readLocalClientFiles } from './client.ts';
 import { type DialsRequest, gatherDials } from './dials.ts';
 import { gatherEmbedded } from './embedded.ts';
 import { gatherHost, type HostEvidence } from './host.ts';
@@ -59,7 +59,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   const signal = AbortSignal.any([request.signal, limit]);
   const at = request.now();
   const gaps: Evidence['gaps'] = [];
-  const part = createCheckRunner(request, signal, gaps);
+  const runCheck = createCheckRunner(request, signal, gaps);
   const transports = new Map<string, Transport>();
   for (const [name, host] of request.hosts) {
     if (!(host instanceof WizardError)) transports.set(name, host);
@@ -67,23 +67,23 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   }
 
   // Settings come before connections: without a profile, only the hosts know the peer URLs.
-  const [own, looks] = await Promise.all([
-    part(THIS_COMPUTER, t`local files`, () => readClientFiles(request.files, request.environment)),
-    gatherHosts(request, transports, part),
+  const [own, inspections] = await Promise.all([
+    runCheck(THIS_COMPUTER, t`local files`, () => readLocalClientFiles(request.files, request.environment)),
+    gatherHosts(request, transports, runCheck),
   ]);
-  for (const { gaps: more } of looks) gaps.push(...more);
+  for (const { gaps: more } of inspections) gaps.push(...more);
   const members = mergeMembers(
     request.members,
-    looks.map(({ member }) => member),
+    inspections.map(({ member }) => member),
   );
   const targets = members.map(({ name, clientUrl, peerUrl }) => ({ name, clientUrl, peerUrl }));
   const credentials = { ...own?.credentials, peerCaPem: request.peerCaPem };
-  const ways = new Map([...transports].filter(([, { kind }]) => kind === 'ssh'));
+  const sshTransports = new Map([...transports].filter(([, { kind }]) => kind === 'ssh'));
   const [lookups, dialled, samples] = await Promise.all([
-    part(THIS_COMPUTER, t`DNS names`, (until) => gatherLookups(listHosts(targets).names, { signal: until })),
-    gatherConnections(request, part, { members: targets, via: ways, credentials, signal }),
-    part(THIS_COMPUTER, t`member status`, (until) => sampleMembers(targets, credentials, ways, until)),
-    ...looks.map(({ member }) => gatherMoreNames(member, members, { transports, part })),
+    runCheck(THIS_COMPUTER, t`DNS names`, (until) => gatherLookups(listHosts(targets).names, { signal: until })),
+    gatherConnections(request, runCheck, { members: targets, via: sshTransports, credentials, signal }),
+    runCheck(THIS_COMPUTER, t`member status`, (until) => sampleMembers(targets, credentials, sshTransports, until)),
+    ...inspections.map(({ member }) => gatherMoreNames(member, members, { transports, part: runCheck })),
   ]);
   // Without a profile the peer URLs come from settings, which etcd ignores after its first start.
   const asked = members.map((member) => ({ ...member, ...samples?.get(member.name) }));
@@ -91,7 +91,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   const again =
     moved.length === 0
       ? []
-      : await gatherConnections(request, part, { members: moved, via: ways, credentials, signal });
+      : await gatherConnections(request, runCheck, { members: moved, via: sshTransports, credentials, signal });
   const isOld = ({ to, port }: DialEvidence): boolean => port === 'peer' && moved.some(({ name }) => name === to);
   const dials = markFailedNames([...dialled.filter((dial) => !isOld(dial)), ...again], members);
   const around = [...new Set(dials.flatMap((dial) => (dial.viaSsh === true && dial.stage !== 'tcp' ? dial.to : [])))];
@@ -103,7 +103,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
     members: asked.map((member) => ({ ...member, ...moved.find(({ name }) => name === member.name) })),
     dials,
     lookups: lookups ?? [],
-    lines: sortByTime(looks.flatMap(({ lines }) => lines)),
+    lines: sortByTime(inspections.flatMap(({ lines }) => lines)),
     gaps,
   });
 }
@@ -114,12 +114,12 @@ export function listMovedPeers(members: readonly MemberEvidence[]): { name: stri
   return members.flatMap((member) => {
     const { name, peerUrl } = member;
     const [listed, ...more] = findListed(list, member)?.peerUrls ?? [];
-    const isListed = peerUrl === undefined || [listed, ...more].some((url) => url && sameUrl(url, peerUrl));
+    const isListed = peerUrl === undefined || [listed, ...more].some((url) => url && isSameUrl(url, peerUrl));
     return isListed || listed === undefined ? [] : [{ name, peerUrl: listed }];
   });
 }
 
-const sameUrl = (one: string, other: string): boolean => normalizeUrl(one) === normalizeUrl(other);
+const isSameUrl = (one: string, other: string): boolean => normalizeUrl(one) === normalizeUrl(other);
 
 type RunCheck = <T>(
   host: string,
@@ -164,31 +164,31 @@ const createCheckRunner =
 async function gatherHosts(
   request: GatherRequest,
   transports: ReadonlyMap<string, Transport>,
-  part: RunCheck,
+  runCheck: RunCheck,
 ): Promise<HostEvidence[]> {
-  const looks = await Promise.all(
+  const inspections = await Promise.all(
     [...transports].map(async ([name, transport]) => {
       const known = reuseEvidence(request, name);
       if (known !== undefined) return known;
       const about = request.members.find((member) => member.name === name) ?? { name };
       const questions = buildQuestions(request.members, request.questions?.get(name));
       const folder = request.folders?.get(name);
-      if (folder !== undefined) return part(name, t`settings, files and log`, () => gatherEmbedded(folder, about));
-      const look = await part(name, t`settings, files and log`, (until) =>
+      if (folder !== undefined) return runCheck(name, t`settings, files and log`, () => gatherEmbedded(folder, about));
+      const inspection = await runCheck(name, t`settings, files and log`, (until) =>
         gatherHost(transport, { ...about, questions }, { signal: until }),
       );
-      return look && transport.kind === 'local' ? ignoreForeignEtcd(look, about) : look;
+      return inspection && transport.kind === 'local' ? ignoreForeignEtcd(inspection, about) : inspection;
     }),
   );
-  return looks.filter((look) => look !== undefined);
+  return inspections.filter((inspection) => inspection !== undefined);
 }
 
 /** This computer may run an unrelated etcd, if the endpoint is a tunnel or a forwarded port. */
-function ignoreForeignEtcd(look: HostEvidence, { name, clientUrl = '' }: GatherTarget): HostEvidence {
-  const listens = look.member.settings
+function ignoreForeignEtcd(inspection: HostEvidence, { name, clientUrl = '' }: GatherTarget): HostEvidence {
+  const listens = inspection.member.settings
     .filter(({ flag }) => /^(?:listen|advertise)-client-(?:http-)?urls$/.test(flag))
     .some(({ value }) => value.split(',').some((url) => parsePort(url) === parsePort(clientUrl)));
-  if (listens || look.member.proxy !== undefined) return look;
+  if (listens || inspection.member.proxy !== undefined) return inspection;
   const member: MemberEvidence = { name, settings: [], unknownSettings: [], files: {}, addresses: [] };
   return { member, lines: [], gaps: [{ host: name, what: t`no etcd on this computer is configured for this port` }] };
 }
@@ -204,14 +204,14 @@ function reuseEvidence({ before, emit }: GatherRequest, name: string): HostEvide
 async function gatherMoreNames(
   member: MemberEvidence,
   members: readonly MemberEvidence[],
-  { transports, part }: { transports: ReadonlyMap<string, Transport>; part: RunCheck },
+  { transports, part: runCheck }: { transports: ReadonlyMap<string, Transport>; part: RunCheck },
 ): Promise<void> {
   const { name, facts } = member;
   const transport = transports.get(name);
   if (transport === undefined || facts === undefined) return;
   const questions = buildFollowUpQuestions(facts, members);
   if (questions === undefined) return;
-  await part(name, t`DNS names on the host`, async (until) => {
+  await runCheck(name, t`DNS names on the host`, async (until) => {
     const more = await gatherFacts(transport, questions, { signal: until });
     facts.resolves = { ...facts.resolves, ...more.resolves };
     facts.sources = { ...facts.sources, ...more.sources };
@@ -223,7 +223,7 @@ async function gatherMoreNames(
 /** Dials all members, or after an earlier inspection only the failed and faulty ones. */
 async function gatherConnections(
   { before, emit }: GatherRequest,
-  part: RunCheck,
+  runCheck: RunCheck,
   request: DialsRequest,
 ): Promise<DialEvidence[]> {
   const isOpen = (name: string): boolean =>
@@ -239,16 +239,16 @@ async function gatherConnections(
     emit({ host: THIS_COMPUTER, check, state: 'running', detail: t`${made.push(dial)} made` });
   // Each connection has its own limit and this check comes last, so it gets all remaining time. Finished connections
   // count even after a timeout.
-  const found = await part(THIS_COMPUTER, check, () => gatherDials({ ...request, members, onDial }), 1);
+  const found = await runCheck(THIS_COMPUTER, check, () => gatherDials({ ...request, members, onDial }), 1);
   return [...kept, ...(found ?? made)];
 }
 
 /** Merges known targets with the evidence; unreachable members are included. */
-function mergeMembers(known: readonly GatherTarget[], looked: readonly MemberEvidence[]): MemberEvidence[] {
-  const order = [...new Set([...known.map(({ name }) => name), ...looked.map(({ name }) => name)])];
+function mergeMembers(known: readonly GatherTarget[], inspected: readonly MemberEvidence[]): MemberEvidence[] {
+  const order = [...new Set([...known.map(({ name }) => name), ...inspected.map(({ name }) => name)])];
   return order.map((name) => {
     const before = known.find((member) => member.name === name);
-    const found = looked.find((member) => member.name === name);
+    const found = inspected.find((member) => member.name === name);
     const blank: MemberEvidence = { name, settings: [], unknownSettings: [], files: {}, addresses: [] };
     // The URLs to dial take precedence over the member's own settings.
     return Object.assign(found ?? blank, before);

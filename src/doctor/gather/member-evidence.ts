@@ -1,7 +1,7 @@
 /** Builds a member's evidence from its etcd instance. */
 
 import { type EtcdInstance, getSetting } from '../../hosts/discovery/instances.ts';
-import type { ServiceManager } from '../../hosts/discovery/types.ts';
+import type { EtcdService } from '../../hosts/discovery/types.ts';
 import type { MemberEvidence } from '../evidence.ts';
 
 /** Process or stop reason, and settings. Files and data need a second script. */
@@ -38,7 +38,7 @@ export function buildMemberEvidence(etcd: EtcdInstance, all: readonly EtcdInstan
   };
 }
 
-function describeContainer(name: string, manager?: ServiceManager): NonNullable<MemberEvidence['container']> {
+function describeContainer(name: string, manager?: EtcdService): NonNullable<MemberEvidence['container']> {
   const { owner, unit, containerId: id, tool, launch, container } = manager ?? {};
   const user = /^(root|0)?(:|$)/.test(launch?.user ?? '') ? undefined : launch?.user;
   return { name, tool, owner, unit, user, id, network: container?.network };
@@ -52,7 +52,7 @@ const describeStopped = ({
   restarts,
   isEnabled,
   launch: { user },
-}: ServiceManager): NonNullable<MemberEvidence['notRunning']> => ({
+}: EtcdService): NonNullable<MemberEvidence['notRunning']> => ({
   manager: label,
   said: state,
   exitCode,

@@ -2,7 +2,7 @@
 
 import { unlessAborted } from '../../base/parallel.ts';
 import { ignoreEndpointError } from '../../etcd-client/failure.ts';
-import { isLeaderless, lookPastElection } from '../../health/election.ts';
+import { isLeaderless, pollPastElection } from '../../health/election.ts';
 import { evaluateSamples, sampleLinks, withLinks } from '../../health/wait.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { MemberEvidence } from '../evidence.ts';
@@ -22,7 +22,7 @@ export function sampleMembers(
   );
   const own = certPem !== undefined && keyPem !== undefined && { certPem, keyPem };
   return withLinks({ members: able, credentials: { caPem, ...own }, transports }, async (links) => {
-    const samples = await lookPastElection(
+    const samples = await pollPastElection(
       () => sampleLinks(links, signal),
       (seen) => isLeaderless(evaluateSamples(seen, { members: able })),
       signal,

@@ -78,8 +78,8 @@ export const listApiUses = judgeOnce((lines) =>
 );
 
 /** Programs and libraries that use only one API version and do not name it in their errors. */
-const SPEAKS_V3 = /\bcoredns\b|\bCorefile\b|\bapisix\b|\betcdv3\b|\bclientv3\b|\bjetcd\b|\betcd3\b/i;
-const SPEAKS_V2 = /\btraefik\W{1,3}v?1\.|\bskydns\b(?!\/)|\bregistrator\b|\bvulcand\b|\bpython-etcd\b(?!3)/i;
+const V3_CLIENTS = /\bcoredns\b|\bCorefile\b|\bapisix\b|\betcdv3\b|\bclientv3\b|\bjetcd\b|\betcd3\b/i;
+const V2_CLIENTS = /\btraefik\W{1,3}v?1\.|\bskydns\b(?!\/)|\bregistrator\b|\bvulcand\b|\bpython-etcd\b(?!3)/i;
 const OF_KUBERNETES = /\b(?:kubernetes|kubectl|kubeadm)\b/i;
 /** Where programs that speak v3 keep their keys. */
 const KEYS_OF_V3 = /^\/(?:registry|apisix|kubernetes\.io|openshift\.io|calico\/resources)\b/;
@@ -102,7 +102,8 @@ const V3_EMPTY = /^\{"header": ?\{[^{}]*\}\}$/;
 const SAYS_MISSING =
   /\b(?:key not found|does ?n[o']t exist|nothing|empty|not (?:accessible|visible|there|found|available)|can(?:'t|not| not) (?:see|find|get|read|access)|no (?:output|results?|value|keys?|data)|missing|disappear\w*|null|(?:does ?n[o']t|do ?n[o']t) (?:match|see|show|return|get|appear))\b/i;
 
-const speaks = (lines: readonly LogLine[], client: RegExp): boolean => lines.some(({ raw }) => client.test(raw));
+const mentionsClient = (lines: readonly LogLine[], client: RegExp): boolean =>
+  lines.some(({ raw }) => client.test(raw));
 
 function readMiss(line: LogLine, lines: readonly LogLine[]): Miss | undefined {
   const old = V2_MISS.exec(line.raw)?.groups;
@@ -112,7 +113,7 @@ function readMiss(line: LogLine, lines: readonly LogLine[]): Miss | undefined {
   const isEmpty = V3_EMPTY.test(line.raw) && isTyped;
   if (isEmpty) return { version: 3, key: '', line, isTyped };
   if (!/\bkey not found\b/i.test(line.raw)) return undefined;
-  const version = speaks(lines, SPEAKS_V3) ? 3 : speaks(lines, SPEAKS_V2) ? 2 : undefined;
+  const version = mentionsClient(lines, V3_CLIENTS) ? 3 : mentionsClient(lines, V2_CLIENTS) ? 2 : undefined;
   return version && { version, key: '', line, isTyped: false };
 }
 
@@ -134,9 +135,9 @@ export const findSeparateStores = judgeOnce((lines): SeparateStores | undefined 
   const uses = listApiUses(lines);
   const missed = lines.flatMap((line) => readMiss(line, lines) ?? []).slice(0, MAX_USES);
   // Without an error, the user's own words may say that something is missing.
-  const isSaid = lines.some(({ raw }) => SAYS_MISSING.test(raw));
+  const isReportedMissing = lines.some(({ raw }) => SAYS_MISSING.test(raw));
   const reads = uses.filter(({ writes }) => !writes).map((each) => ({ ...each, isTyped: true }));
-  for (const read of [...missed, ...(isSaid ? reads : [])]) {
+  for (const read of [...missed, ...(isReportedMissing ? reads : [])]) {
     const isOther = ({ version, key }: ApiUse): boolean => version !== read.version && isSameKey(key, read.key);
     const write = uses.find((use) => use.writes && isOther(use));
     // Written and read through the same API, it is missing for another reason.
@@ -150,9 +151,9 @@ export const findSeparateStores = judgeOnce((lines): SeparateStores | undefined 
       };
     // Kubernetes has stored everything through v3 since release 1.6.
     const isEmpty = read.key === '/' && !lines.some(({ raw }) => /^\/\w/.test(raw));
-    if (read.version === 2 && read.isTyped && isEmpty && speaks(lines, OF_KUBERNETES))
+    if (read.version === 2 && read.isTyped && isEmpty && mentionsClient(lines, OF_KUBERNETES))
       return { written: 3, key: '/registry', isTyped: true, lines: [read.line] };
-    if (read.version === 2 && read.isTyped && (KEYS_OF_V3.test(read.key) || speaks(lines, SPEAKS_V3)))
+    if (read.version === 2 && read.isTyped && (KEYS_OF_V3.test(read.key) || mentionsClient(lines, V3_CLIENTS)))
       return { written: 3, key: read.key, isTyped: true, lines: [read.line] };
     if (V3_MISS.test(read.line.raw)) return { written: 2, key: read.key, isTyped: false, lines: [read.line] };
   }

@@ -38,7 +38,7 @@ const isOnlyLocal = ({ host }: UrlParts): boolean =>
   isLoopback(host) || isWildcardAddress(host) || IN_CONTAINER.test(host);
 
 /** localhost is dialed as 127.0.0.1. */
-const names = (text: string, { host }: UrlParts): boolean =>
+const mentionsHost = (text: string, { host }: UrlParts): boolean =>
   text.includes(host) || (isLoopback(host) && /\b127\.0\.0\.1\b|\blocalhost\b|\[::1\]/.test(text));
 
 export interface HandedOut {
@@ -62,7 +62,7 @@ export const findHandedOut = judgeOnce((lines): HandedOut | undefined => {
     const given = before.flatMap(({ raw }) => listUrls(raw)).findLast((url) => !isOnlyLocal(url));
     if (given === undefined || listed.some(({ host }) => host === given.host)) continue;
     const later = lines.slice(index + 1);
-    const failed = later.filter(({ raw }) => FAILS.test(raw) && listed.some((url) => names(raw, url)));
+    const failed = later.filter(({ raw }) => FAILS.test(raw) && listed.some((url) => mentionsHost(raw, url)));
     const isUnknownName = ({ host }: UrlParts) =>
       failed.some(({ raw }) => NOT_RESOLVED.test(raw) && raw.includes(host));
     const wrong = listed.find(isOnlyLocal) ?? listed.find(isUnknownName);

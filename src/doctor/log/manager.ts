@@ -6,7 +6,7 @@ import { judgeOnce } from './whole-text.ts';
  * Strongest first: a pod also has a container, and a container’s host also has systemd. A group holds the name of the service or
  * container.
  */
-const SIGNS: readonly (readonly [Manager['kind'], RegExp])[] = [
+const MANAGER_PATTERNS: readonly (readonly [Manager['kind'], RegExp])[] = [
   ['talos', /\btalosctl\b|^\[?talos\]?[ :]|"?talos-version|^\S+ +(?:apid|machined|trustd) +[A-Z][a-z]+ /],
   ['k0s', /\bk0s (?:server|controller|start|install|status)\b|\/var\/lib\/k0s\b|\bk0scontroller\b|\bcomponent=etcd\b/],
   [
@@ -45,7 +45,7 @@ const SIGNS: readonly (readonly [Manager['kind'], RegExp])[] = [
 const NAMES: Partial<Record<Manager['kind'], string>> = { k3s: 'k3s', systemd: 'etcd', openrc: 'etcd' };
 
 export function detectManager(lines: readonly LogLine[]): Manager | undefined {
-  for (const [kind, sign] of SIGNS) {
+  for (const [kind, sign] of MANAGER_PATTERNS) {
     const found = lines.map(({ raw }) => sign.exec(raw)).filter((match) => match !== null);
     if (found.length === 0) continue;
     const name = found.flatMap((match) => match.slice(1).find((group) => group !== undefined) ?? [])[0] ?? NAMES[kind];

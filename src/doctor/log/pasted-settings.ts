@@ -62,10 +62,10 @@ const VARIABLE = /^["']?(?<name>ETCD_[A-Z0-9_]{2,80})\s*(?:=|: )\s*(?<value>"[^"
 /** systemctl status and ps show a process without its environment, which may have any setting. */
 const PROCESS = /^(?:[└├]─|\S+ +)\d+ /;
 /** Flags that configure a member; a command that only mentions etcd has none of them. */
-const TELLING = /^--?(?:name|data-dir|(?:initial|listen|advertise)-[a-z-]+|[a-z-]*(?:cert|key|ca)-file)\b/;
+const MEMBER_FLAG = /^--?(?:name|data-dir|(?:initial|listen|advertise)-[a-z-]+|[a-z-]*(?:cert|key|ca)-file)\b/;
 
 /** Any number of backslashes: a script that writes a unit doubles them. */
-const GOES_ON = /\\+\s*$/;
+const CONTINUATION = /\\+\s*$/;
 
 /**
  * A command continues after a backslash, and on each line that starts with a flag, since editors and web pages mangle
@@ -80,9 +80,9 @@ function joinRows(rows: readonly string[]): string[] {
     // A manifest may have a flag and its value as two items.
     const isValue = /\s--[a-z-]+-(?:urls|file|dir)$/.test(last ?? '') && /^\S+$/.test(row);
     if (last !== undefined && (isOpen || isValue || (/^["']?--[a-z]/.test(row) && /\betcd\b/.test(last))))
-      whole[whole.length - 1] = `${last} ${row.replace(GOES_ON, '')}`;
-    else whole.push(row.replace(GOES_ON, ''));
-    isOpen = GOES_ON.test(row);
+      whole[whole.length - 1] = `${last} ${row.replace(CONTINUATION, '')}`;
+    else whole.push(row.replace(CONTINUATION, ''));
+    isOpen = CONTINUATION.test(row);
   }
   return whole;
 }
@@ -121,7 +121,7 @@ function listLaunches(rows: readonly string[]): Launch[] {
       // Further flags, which the text does not show.
       .filter((word, index, all) => !/^\$\{?\w+\}?$/.test(word) || takesValue(all[index - 1]));
     const args = getEtcdArguments(words.map((word) => ({ value: word, from: 'pasted' }))) ?? [];
-    if (args.some((each) => TELLING.test(each.value))) open((last) => last.args.length > 0).args.push(...args);
+    if (args.some((each) => MEMBER_FLAG.test(each.value))) open((last) => last.args.length > 0).args.push(...args);
   }
   return found;
 }

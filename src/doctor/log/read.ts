@@ -11,9 +11,9 @@ import type { LogLine, Program } from '../evidence.ts';
 import { parseFormat, parseJsonFields } from './formats.ts';
 import { findError, unwrapError } from './inner-error.ts';
 import { type PrefixedLine, stripPrefixes } from './prefix.ts';
-import { correctSlips, findPastedCase } from './slips.ts';
 import { translateSystemErrors } from './system-errors.ts';
 import { completeError } from './truncated-error.ts';
+import { correctTypos, findPastedCase } from './typos.ts';
 import { decodeEscapes, unwrapText } from './unwrap.ts';
 
 /** Characters; the relevant part of a line comes first. */
@@ -39,7 +39,7 @@ export function parseLine(
   const exact = parseFormat(prefix.rest);
   // etcd's own lines have a level, are English and have no typos. Only other lines may be retyped or localized.
   const english = exact.level === undefined ? translateSystemErrors(exact.message) : exact.message;
-  const message = exact.level === undefined ? correctSlips(english) : english;
+  const message = exact.level === undefined ? correctTypos(english) : english;
   const parsed = { ...exact, message };
   const { error: quoted, ...sender } = parseRejection(parsed.message);
   const fields: Record<string, string> = { ...sender, ...parsed.fields };

@@ -11,7 +11,7 @@ import { ORDERLY_END } from './manager.ts';
 import { judgeOnce } from './whole-text.ts';
 
 /** Transient errors. */
-const PASSING = anyOf([
+const TRANSIENT = anyOf([
   /Failed to test (?:data store|etcd) connection/,
   'connection refused',
   'i/o timeout',
@@ -77,7 +77,7 @@ export function dropRecovered(
  * Row order is not time order in a newest-first export, or where the logs of several members are concatenated.
  * systemd's times use another zone than etcd's.
  */
-function runsBackwards(lines: readonly LogLine[]): boolean {
+function isOutOfOrder(lines: readonly LogLine[]): boolean {
   const times = lines.flatMap(({ message, level, program, at }) =>
     at !== undefined && program !== 'systemd' && (level === 'fatal' || STARTED.test(message) || SERVING.test(message))
       ? at
@@ -92,7 +92,7 @@ function listRecovered(lines: readonly LogLine[], rowsOf: (line: LogLine) => rea
   const [started, stopping] = [rows(find(STARTED)), rows(find(STOPPING))];
   // A start that the text does not show may have been another process’s.
   const serving = rows(find(SERVING)).filter((row) => row > (started[0] ?? row));
-  if (runsBackwards(lines)) return [];
+  if (isOutOfOrder(lines)) return [];
   const rowsByPeer = (found: readonly LogLine[]): Map<string | undefined, number[]> =>
     new Map([...groupBy(found, getPeer)].map(([peer, each]) => [peer, rows(each)]));
   const [connected, lost] = [rowsByPeer(find(CONNECTED)), rowsByPeer(lines.filter(isLoss))];
@@ -111,7 +111,7 @@ function listRecovered(lines: readonly LogLine[], rowsOf: (line: LogLine) => rea
     if (all.length === 0) return false;
     if (line.level === 'fatal' || line.program === 'systemd') return all.every(isServedAfter);
     const text = `${line.message} ${line.error}`;
-    if (!PASSING.test(text) || CERTIFICATE.test(text)) return false;
+    if (!TRANSIENT.test(text) || CERTIFICATE.test(text)) return false;
     if (SLOW.test(text) && countSlow(lines) <= MAX_SLOW && serving.length > 0) return true;
     const peer = getPeer(line);
     const ends = LEADERLESS.test(text) ? hasLeader : peer === undefined ? serving : connected.get(peer);

@@ -2,7 +2,7 @@
 import { isConfigKey } from '../../etcd/known-flags.ts';
 import { stripPrefixes } from './prefix.ts';
 import { findSettings } from './settings-block.ts';
-import { isKnownWord } from './slips.ts';
+import { isKnownWord } from './typos.ts';
 
 export interface Row {
   /** Without secrets. */
@@ -58,15 +58,15 @@ const isRest = (before: string, text: string): boolean =>
 function joinFlowed(given: readonly Row[]): string[] | undefined {
   const rows = given.map(stripQuoteMarks);
   const longest = Math.max(0, ...rows.map(({ width }) => width));
-  const goesOn = ({ text }: Row, index: number): boolean => {
+  const isContinuation = ({ text }: Row, index: number): boolean => {
     const before = rows[index - 1];
     if (before === undefined || /^\s/.test(text) || !isRest(before.text, text)) return false;
     const isFull = before.width + findFirstWord(text).length > Math.min(longest, MAIL_FILL);
     return isFull && (endsInBlank(before) || before.width >= longest - 1);
   };
-  if (longest < MIN_WIDTH || !rows.some((row, index) => goesOn(row, index) && endsInBlank(rows[index - 1])))
+  if (longest < MIN_WIDTH || !rows.some((row, index) => isContinuation(row, index) && endsInBlank(rows[index - 1])))
     return undefined;
-  return joinRows(rows, goesOn, longest);
+  return joinRows(rows, isContinuation, longest);
 }
 
 function stripQuoteMarks({ text, width }: Row): Row {
@@ -85,7 +85,7 @@ function unfold(rows: readonly Row[]): string[] | undefined {
   // Copying may drop a trailing space.
   const isFull = (row: Row | undefined): boolean => row !== undefined && row.width >= width - 1;
   // Forms indent continuation lines.
-  const goesOn = ({ text }: Row, index: number) =>
+  const isContinuation = ({ text }: Row, index: number) =>
     index > 0 &&
     isFull(rows[index - 1]) &&
     !isStart(text) &&
@@ -95,9 +95,9 @@ function unfold(rows: readonly Row[]): string[] | undefined {
     !(PROGRAM.test(text) && /[\w.)]$/.test(rows[index - 1]?.text ?? ''));
   const longest = new Set(rows.filter(isFull).map(({ text }) => text.replace(/\d/g, '')));
   // Commands repeated with another name have the same length, and only the last one is followed by output.
-  const endHere = rows.filter((row, index) => index > 0 && isFull(rows[index - 1]) && !goesOn(row, index));
-  if (width < MIN_WIDTH || longest.size < 2 || rows.filter(goesOn).length <= endHere.length) return undefined;
-  const whole = joinRows(rows, goesOn, width);
+  const endHere = rows.filter((row, index) => index > 0 && isFull(rows[index - 1]) && !isContinuation(row, index));
+  if (width < MIN_WIDTH || longest.size < 2 || rows.filter(isContinuation).length <= endHere.length) return undefined;
+  const whole = joinRows(rows, isContinuation, width);
   // Shorter lines continue too, so a mail wrapped them.
   const isWrapped = whole.some((text, index) => isOpen([text]) && isRest(text, whole[index + 1] ?? ''));
   return isWrapped ? undefined : whole;
@@ -108,13 +108,17 @@ const isBetweenWords = (before: string, next: string): boolean =>
   /^["'({-]/.test(next) || /(?:^|\s)["'({]*[A-Za-z]+["',;:.)}]*$/.test(before);
 
 /** Concatenates the pieces, restoring the lost space where a line is one character short. */
-function joinRows(rows: readonly Row[], goesOn: (row: Row, index: number) => boolean, longest: number): string[] {
+function joinRows(
+  rows: readonly Row[],
+  isContinuation: (row: Row, index: number) => boolean,
+  longest: number,
+): string[] {
   const whole: string[] = [];
   for (const [index, row] of rows.entries()) {
     const before = rows[index - 1];
     const hasLostBlank =
       before !== undefined && before.width < longest && !endsInBlank(before) && isBetweenWords(before.text, row.text);
-    if (goesOn(row, index)) whole[whole.length - 1] += `${hasLostBlank ? ' ' : ''}${row.text}`;
+    if (isContinuation(row, index)) whole[whole.length - 1] += `${hasLostBlank ? ' ' : ''}${row.text}`;
     else whole.push(row.text);
   }
   return whole;
@@ -133,9 +137,9 @@ function closeRows(rows: readonly Row[]): string[] | undefined {
       width <= MAIL_WIDTH &&
       last.length + findFirstWord(row).length >= width &&
       !PROGRAM.test(row);
-    const goesOn = pieces !== undefined && isRest(last, row);
+    const isContinuation = pieces !== undefined && isRest(last, row);
     if (
-      goesOn &&
+      isContinuation &&
       (isOpen(pieces) ||
         isPrefixAlone(last) ||
         (/^\s?\{"/.test(row) && lacksFields(last)) ||
@@ -206,7 +210,7 @@ export function joinBrokenRows(rows: readonly string[]): string[] {
   for (const [index, given] of rows.entries()) {
     const row = given.replace(QUOTE_MARKS, '');
     const last = whole.at(-1);
-    const goesOn =
+    const isContinuation =
       last !== undefined &&
       !isSetting[index] &&
       !isSetting[index - 1] &&
@@ -217,7 +221,7 @@ export function joinBrokenRows(rows: readonly string[]): string[] {
         /[:;,(]\s*$/.test(last) ||
         /^[a-z][\w ]*[^:=|]*$/.test(row) ||
         (/^(?![\w/.-]+: )(?:[a-z("']|--\w)|^[\d.:]+->/.test(row) && isFullMailLine(rows[index - 1] ?? '', row)));
-    if (goesOn) whole[whole.length - 1] = `${last.trimEnd()} ${row.trim()}`;
+    if (isContinuation) whole[whole.length - 1] = `${last.trimEnd()} ${row.trim()}`;
     else whole.push(row);
   }
   return whole;

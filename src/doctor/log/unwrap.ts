@@ -1,6 +1,6 @@
 /** Restores a log line from what exports, web pages, chats and editors make of it. */
 
-import { restoreCase } from './slips.ts';
+import { restoreCase } from './typos.ts';
 
 const KEYS = '(?:level|ts|caller|msg|message|severity)';
 

@@ -8,7 +8,7 @@ import { getPort } from '../../etcd/members.ts';
 import { isHttp } from '../../etcd/peer-tls.ts';
 import { findFlagProblem } from '../../etcd/versions.ts';
 import { checkExtraArgs } from '../../profile/extra-args.ts';
-import { imageVersion, MEMBER_NAME } from '../../profile/names.ts';
+import { MEMBER_NAME, parseImageVersion } from '../../profile/names.ts';
 import { type ProfileFile, SCHEMA_VERSION } from '../../profile/schema.ts';
 import { withoutDefaultCompaction } from '../../runtimes/settings.ts';
 import { getEtcdImage } from '../../runtimes/static-pod/manifest.ts';
@@ -81,7 +81,7 @@ export function buildProfile(
       t`The members run different images: ${formatList(images.map((image) => image ?? t`none`))}.`,
     ]);
   const [image] = images;
-  const version = (image === undefined ? undefined : imageVersion(image)) ?? members[0]?.running.version ?? '';
+  const version = (image === undefined ? undefined : parseImageVersion(image)) ?? members[0]?.running.version ?? '';
   const names = collectServerNames(members, all);
   const vault = readVaultSettings(members.map(({ running }) => running));
   const certificates = {

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { getLanguage } from '../../base/language.ts';
 import { parseCopyPlace } from '../../profile/copies-schema.ts';
-import { readWay } from '../../profile/notify-services.ts';
+import { parseNotifyVariables } from '../../profile/notify-services.ts';
 import type { ProfileFile } from '../../profile/schema.ts';
 
 const DAY_S = 86_400;
@@ -26,7 +26,7 @@ export function readSnapshotSettings(text = ''): ProfileFile['snapshots'] {
 
 /** @param text of replay/host-notify; undefined where there is none */
 export function readNotifySettings(text = ''): ProfileFile['notify'] {
-  const way = readWay(readAssignments(text));
+  const way = parseNotifyVariables(readAssignments(text));
   // Its texts are there, and not the name of their language.
   return way && { ...way, language: getLanguage() };
 }

@@ -1,11 +1,11 @@
 /** Certificates in the plain-text menu. */
 import { t } from '../../base/language.ts';
-import type { MenuEntry } from '../../frontends/plain/menu.ts';
+import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { BACK, saveWithPrompts } from '../../runner/menu-prompts.ts';
 import { revokeOperation } from './operations.ts';
 
-export const listCertificateEntries = ({ io, services, prompter }: MenuTools, name: string): MenuEntry[] => [
+export const listCertificateEntries = ({ io, services, prompter }: MenuTools, name: string): PlainMenuEntry[] => [
   {
     label: t`List`,
     detail: t`location, purpose and expiry of each certificate`,

@@ -1,7 +1,7 @@
 /** All members of a cluster, of which some endpoints are known: each has to take part before another one is away. */
 import { formatMemberId } from '../../etcd/members.ts';
 import { EndpointError } from '../../etcd-client/failure.ts';
-import { type ClusterTarget, firstOf, sampleLinks, withLinks } from '../../health/wait.ts';
+import { askFirst, type ClusterTarget, sampleLinks, withLinks } from '../../health/wait.ts';
 
 /** @returns the target with the cluster's own members; as it was if none of them answers */
 export const withAllMembers = <T extends ClusterTarget>(target: T): Promise<T> =>
@@ -9,7 +9,7 @@ export const withAllMembers = <T extends ClusterTarget>(target: T): Promise<T> =
     const samples = await sampleLinks(links);
     const able = links.filter((_, index) => samples[index]?.quorumRead);
     try {
-      const { members } = await firstOf(able, ({ client }) => client.members());
+      const { members } = await askFirst(able, ({ client }) => client.members());
       return {
         ...target,
         members: members.map(({ id, name, clientUrls, peerUrls }) => {

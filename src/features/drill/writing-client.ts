@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { pause } from '../../base/parallel.ts';
 import { EndpointError } from '../../etcd-client/failure.ts';
 import type { Link } from '../../health/link.ts';
-import { type ClusterTarget, firstOf, sampleLinks, withLinks } from '../../health/wait.ts';
+import { askFirst, type ClusterTarget, sampleLinks, withLinks } from '../../health/wait.ts';
 
 /** Prefix of all keys written here; all are removed again. */
 const DRILL_PREFIX = 'etcd-wizard/drill/';
@@ -26,18 +26,18 @@ export const writeMeanwhile = (target: ClusterTarget, work: () => Promise<void>)
   withLinks(target, async (links) => {
     await sampleLinks(links);
     const prefix = `${DRILL_PREFIX}${randomBytes(12).toString('hex')}/`;
-    const lease = await firstOf(links, ({ client }) => client.grantLease(LEASE_SECONDS));
+    const lease = await askFirst(links, ({ client }) => client.grantLease(LEASE_SECONDS));
     const done = new AbortController();
     try {
-      await firstOf(links, ({ client }) => client.put(`${prefix}first`, '', lease));
+      await askFirst(links, ({ client }) => client.put(`${prefix}first`, '', lease));
       const writing = writeUntil(done.signal, links, (count) => [`${prefix}${count}`, lease]);
       // The error of the work counts.
       writing.catch(() => undefined);
       await work().finally(() => done.abort());
       const writes = await writing;
-      return { ...writes, lost: writes.count + 1 - (await firstOf(links, ({ client }) => client.count(prefix))) };
+      return { ...writes, lost: writes.count + 1 - (await askFirst(links, ({ client }) => client.count(prefix))) };
     } finally {
-      await firstOf(links, async ({ client }) => {
+      await askFirst(links, async ({ client }) => {
         // Those of a killed run, too.
         await client.deleteAll(DRILL_PREFIX);
         await client.revokeLease(lease);

@@ -9,7 +9,7 @@ import { quote } from '../../base/quote.ts';
 import { listMembers, type Member } from '../../etcd/members.ts';
 import { listOpenMetrics } from '../../etcd/metrics.ts';
 import { compareVersions } from '../../etcd/versions.ts';
-import { type Dial, firstBytes, openTcp, parseAddress, TIMEOUTS } from '../../etcd-client/connect.ts';
+import { type Dial, openTcp, parseAddress, readFirstBytes, TIMEOUTS } from '../../etcd-client/connect.ts';
 import type { EndpointError } from '../../etcd-client/failure.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { type ClientFiles, type HandoffKind, OWN_CLIENT } from '../../handoff/types.ts';
@@ -157,8 +157,8 @@ export async function checkMetrics(profile: Profile, from?: (url: string) => Dia
       try {
         const socket = await openTcp(parseAddress(url), TIMEOUTS, from?.(url));
         const request = `GET /metrics HTTP/1.0\r\nHost: ${target}\r\n\r\n`;
-        const { said } = await firstBytes(socket, request, TIMEOUTS.request);
-        return /^HTTP\/1\.\d 200 /.test(said.toString('latin1'))
+        const { received } = await readFirstBytes(socket, request, TIMEOUTS.request);
+        return /^HTTP\/1\.\d 200 /.test(received.toString('latin1'))
           ? []
           : [{ name, error: t`there are no metrics at ${url}` }];
       } catch (error) {

@@ -1,13 +1,13 @@
 /** Hand-offs in the plain-text menu. */
 import { HANDOFF_TARGETS } from '../../../components/features/handoff/targets.ts';
 import { t } from '../../base/language.ts';
-import type { Menu, MenuEntry } from '../../frontends/plain/menu.ts';
+import type { Menu, PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import { FORMATS, HANDOFFS, type HandoffKind } from '../../handoff/types.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { saveWithPrompts } from '../../runner/menu-prompts.ts';
 
 /** Answers that come through a pipe choose by number or name, so both stay, also those of the forms below. */
-export const listHandoffEntries = (tools: MenuTools, name: string): MenuEntry[] =>
+export const listHandoffEntries = (tools: MenuTools, name: string): PlainMenuEntry[] =>
   HANDOFFS.map((kind) => ({
     label: kind,
     detail: HANDOFF_TARGETS.find((target) => target.kind === kind)?.detail,
@@ -31,7 +31,7 @@ function buildFormatsMenu({ io, services, prompter }: MenuTools, name: string, k
     title: t`In which form? (etcd-wizard handoff ${kind} ${name} --format …)`,
     entries: () => {
       const format = printed;
-      const forms = FORMATS[kind].map((each): MenuEntry => ({ label: each, run: () => print(each) }));
+      const forms = FORMATS[kind].map((each): PlainMenuEntry => ({ label: each, run: () => print(each) }));
       if (format === undefined) return forms;
       return [...forms, { label: t`Save`, detail: t`writes "${format}" to a file`, run: () => save(format) }];
     },

@@ -6,7 +6,7 @@ import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { canUseInk } from '../../frontends/run.ts';
 import { formatHealth } from '../../frontends/text.ts';
-import { isLeaderless, lookPastElection } from '../../health/election.ts';
+import { isLeaderless, pollPastElection } from '../../health/election.ts';
 import type { TargetFlags } from '../../health/target.ts';
 import type { ClusterHealth, HealthSource } from '../../health/types.ts';
 import { openProfile } from '../../profile/store.ts';
@@ -45,7 +45,7 @@ export async function runHealth(io: CommandIo, name: string | undefined, options
       return EXIT.ok;
     }
     if (options.watch) return await watchAsText(io, source, options.interval);
-    const look = await lookPastElection(() => source.sample(), isLeaderless, io.signal);
+    const look = await pollPastElection(() => source.sample(), isLeaderless, io.signal);
     printHealth(io, look);
     return EXIT_BY_STATE[look.state];
   } finally {

@@ -1,12 +1,12 @@
 /** A saved profile in the plain-text menu. */
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
-import type { MenuEntry } from '../../frontends/plain/menu.ts';
+import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { saveWithPrompts } from '../../runner/menu-prompts.ts';
 import { describeDeletion } from '../../wizard/profile-text.ts';
 
-export const listProfileEntries = ({ io, services, prompter }: MenuTools, name: string): MenuEntry[] => [
+export const listProfileEntries = ({ io, services, prompter }: MenuTools, name: string): PlainMenuEntry[] => [
   {
     label: t`Show`,
     detail: t`print it as it is written`,

@@ -3,7 +3,7 @@
 import { BACKUP_ACTIONS, type BackupAction } from '../../../components/features/snapshots/actions.ts';
 import { listRows } from '../../../components/features/snapshots/keys-rows.ts';
 import { t } from '../../base/language.ts';
-import type { MenuEntry } from '../../frontends/plain/menu.ts';
+import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
 import { formatKey, parseKey } from '../../keys/key-text.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { BACK, chooseOrType } from '../../runner/menu-prompts.ts';
@@ -12,7 +12,7 @@ import { scheduleOperation } from './operations.ts';
 /** No key is shown so: a backslash always begins `\\xff`. */
 const ALL_DELETED = '\\deleted';
 
-export function listBackupEntries(tools: MenuTools, name: string): MenuEntry[] {
+export function listBackupEntries(tools: MenuTools, name: string): PlainMenuEntry[] {
   const runs: Record<BackupAction, () => Promise<unknown>> = {
     'save-daily': () => scheduleOperation.run(tools.io, name, {}),
     snapshot: async () => (await import('./save.ts')).saveToFile(tools.io, name, {}),

@@ -9,7 +9,7 @@ import { VaultClient } from '../../ca/vault/client.ts';
 import { confirmAddress } from '../../ca/vault/confirm-address.ts';
 import { findCredential } from '../../ca/vault/credentials.ts';
 import { readHealth } from '../../ca/vault/health.ts';
-import type { Identity as LoginIdentity } from '../../ca/vault/identity.ts';
+import type { VaultIdentity as LoginIdentity } from '../../ca/vault/identity.ts';
 import { Logins } from '../../ca/vault/logins.ts';
 import { inspectSteps } from '../../ca/vault/prepare/inspect.ts';
 import { listLogins } from '../../ca/vault/prepare/login-steps.ts';

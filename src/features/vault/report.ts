@@ -6,7 +6,7 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { VaultProfile } from '../../ca/vault/identity.ts';
 import { fillMount } from '../../ca/vault/path.ts';
-import { formatEnvironment, formatStep, type StepReport, toStepJson } from '../../ca/vault/prepare/format.ts';
+import { formatEnvironment, formatPrepareStep, type StepReport, toStepJson } from '../../ca/vault/prepare/format.ts';
 import type { InspectedStep } from '../../ca/vault/prepare/inspect.ts';
 import { listLogins } from '../../ca/vault/prepare/login-steps.ts';
 import type { Task } from '../../ca/vault/prepare/perform.ts';
@@ -51,7 +51,7 @@ export function printSteps(say: (text: string) => void, settings: VaultProfile, 
   for (const line of [t`Vault at ${settings.address}`, ...plain, '', ...formatEnvironment(settings), ''])
     say(cleanLine(line));
   for (const step of steps) {
-    for (const line of formatStep(step)) say(line);
+    for (const line of formatPrepareStep(step)) say(line);
     if (step.state?.state !== 'done') say('');
   }
 }

@@ -60,7 +60,7 @@ export class LineSource {
    * @param rejected text that is offered again for editing
    * @throws WizardError `interrupted` (Ctrl-C, signal), `no-terminal` when the input has ended
    */
-  async ask(prompt: string, mend = ''): Promise<string> {
+  async ask(prompt: string, rejected = ''): Promise<string> {
     const { output, input } = this.#streams;
     const early = this.#early.shift();
     if (early !== undefined) {
@@ -68,7 +68,7 @@ export class LineSource {
       return early;
     }
     if (input.isTTY !== true) output.write(prompt);
-    return input.isTTY === true ? this.#askTerminal(prompt, mend) : this.#askPipe();
+    return input.isTTY === true ? this.#askTerminal(prompt, rejected) : this.#askPipe();
   }
 
   /** Reads a line without echo. */
@@ -91,14 +91,14 @@ export class LineSource {
     this.#pipe?.pause();
   }
 
-  #askTerminal(prompt: string, mend: string): Promise<string> {
+  #askTerminal(prompt: string, rejected: string): Promise<string> {
     const { input, output, signal, canEdit } = this.#streams;
     // A reader would wait forever: the end is reported only once.
-    if (input.readableEnded) return Promise.reject(inputEndedError());
+    if (input.readableEnded) return Promise.reject(createInputEndedError());
     const reader = createInterface({ input, output, terminal: canEdit, historySize: 0 });
     return new Promise<string>((resolve, reject) => {
       const lines: string[] = [];
-      const settle = (finish: () => void) => {
+      const closeAnd = (finish: () => void) => {
         signal.removeEventListener('abort', onAbort);
         // A paste arrives in one piece, so all its lines have been read by now.
         this.#unfinished = reader.line ?? '';
@@ -110,24 +110,24 @@ export class LineSource {
       const onAbort = () => {
         done = true;
         output.write('\n');
-        settle(() => reject(interruptedError()));
+        closeAnd(() => reject(createPromptInterruptedError()));
       };
       const once = (finish: () => void) => {
         if (done) return;
         done = true;
-        setImmediate(() => settle(finish));
+        setImmediate(() => closeAnd(finish));
       };
       reader.on('line', (line) => {
         lines.push(removePasteMarks(line));
         once(() => resolve(this.#early.shift() ?? ''));
       });
       reader.on('SIGINT', onAbort);
-      reader.on('close', () => once(() => reject(inputEndedError())));
+      reader.on('close', () => once(() => reject(createInputEndedError())));
       signal.addEventListener('abort', onAbort, { once: true });
       if (signal.aborted) return onAbort();
       reader.setPrompt(prompt);
       reader.prompt();
-      const present = this.#unfinished || (canEdit ? mend : '');
+      const present = this.#unfinished || (canEdit ? rejected : '');
       if (present !== '') reader.write(present);
       this.#unfinished = '';
     });
@@ -145,23 +145,23 @@ export class LineSource {
     const pipe = this.#pipe;
     return new Promise<string>((resolve, reject) => {
       const stop = () => {
-        for (const event of ['line', 'close'] as const) pipe.off(event, look);
-        signal.removeEventListener('abort', look);
+        for (const event of ['line', 'close'] as const) pipe.off(event, poll);
+        signal.removeEventListener('abort', poll);
         if (!this.#ended) pipe.pause();
       };
-      const look = () => {
+      const poll = () => {
         const line = this.#early.shift();
         if (line === undefined && !this.#ended && !signal.aborted) return;
         stop();
         output.write('\n');
-        if (signal.aborted) reject(interruptedError());
-        else if (line === undefined) reject(inputEndedError());
+        if (signal.aborted) reject(createPromptInterruptedError());
+        else if (line === undefined) reject(createInputEndedError());
         else resolve(line);
       };
-      for (const event of ['line', 'close'] as const) pipe.on(event, look);
-      signal.addEventListener('abort', look, { once: true });
+      for (const event of ['line', 'close'] as const) pipe.on(event, poll);
+      signal.addEventListener('abort', poll, { once: true });
       if (!this.#ended) pipe.resume();
-      look();
+      poll();
     });
   }
 }
@@ -176,13 +176,13 @@ function readSecret(input: LineStreams['input'], signal: AbortSignal): Promise<s
       signal.removeEventListener('abort', onAbort);
       finish();
     };
-    const onAbort = () => stop(() => reject(interruptedError()));
-    const onEnd = () => stop(() => reject(inputEndedError()));
+    const onAbort = () => stop(() => reject(createPromptInterruptedError()));
+    const onEnd = () => stop(() => reject(createInputEndedError()));
     const onData = (chunk: Buffer | string) => {
       for (const character of chunk.toString('utf8').replace(/\x1b\[20[01]~/g, '')) {
         if (character === '\r' || character === '\n') return stop(() => resolve(typed));
-        if (character === '\x03') return stop(() => reject(interruptedError()));
-        if (character === '\x04' && typed === '') return stop(() => reject(inputEndedError()));
+        if (character === '\x03') return stop(() => reject(createPromptInterruptedError()));
+        if (character === '\x04' && typed === '') return stop(() => reject(createInputEndedError()));
         if (character === '\x7f' || character === '\b') typed = [...typed].slice(0, -1).join('');
         else if (character === '\x15') typed = '';
         else if (character >= ' ') typed += character;
@@ -199,12 +199,12 @@ function readSecret(input: LineStreams['input'], signal: AbortSignal): Promise<s
 /** Some terminals mark pasted text without being asked to. */
 const removePasteMarks = (line: string): string => line.replace(/\x1b?\[20[01]~/g, '');
 
-export const interruptedError = (): WizardError => new WizardError('interrupted', t`Interrupted.`);
+export const createPromptInterruptedError = (): WizardError => new WizardError('interrupted', t`Interrupted.`);
 const INPUT_ENDED = t`The input ended before every question was answered.`;
 /** After Ctrl-D, or at the end of a pipe. */
 export const isInputEnded = (thrown: unknown): boolean =>
   thrown instanceof WizardError && thrown.message === INPUT_ENDED;
-const inputEndedError = (): WizardError =>
+const createInputEndedError = (): WizardError =>
   new WizardError('no-terminal', INPUT_ENDED, {
     next: [t`Answer the questions in a terminal, or give every answer on standard input, one a line.`],
   });

@@ -10,7 +10,7 @@ import { formatError, formatHealth } from '../text.ts';
 import { isInputEnded } from './lines.ts';
 import type { Prompter } from './prompter.ts';
 
-export interface MenuEntry {
+export interface PlainMenuEntry {
   label: string;
   /**
    * May be typed instead of the number, which depends on the saved clusters. Default: the label. Unique in its menu.
@@ -26,7 +26,7 @@ export interface MenuEntry {
 export interface Menu {
   title: string;
   /** Called each time the menu is shown, because saved clusters change. Enter selects the first entry. */
-  entries(): Promise<MenuEntry[]> | MenuEntry[];
+  entries(): Promise<PlainMenuEntry[]> | PlainMenuEntry[];
   /** For long menus that never change: listing them again would scroll the last output away. */
   isListedOnce?: boolean;
 }
@@ -50,9 +50,9 @@ async function walk(
   leave: 'quit' | 'back',
   first: { chosen: boolean },
 ): Promise<'left' | 'ended'> {
-  let known: MenuEntry[] | undefined;
+  let known: PlainMenuEntry[] | undefined;
   for (let again = false; ; ) {
-    const entries: MenuEntry[] = known ?? (await menu.entries());
+    const entries: PlainMenuEntry[] = known ?? (await menu.entries());
     known = undefined;
     if (entries.length === 0) return 'left';
     if (!again) prompter.print('', menu.title);
@@ -88,7 +88,11 @@ const undefinedAtEnd = (answer: Promise<string>): Promise<string | undefined> =>
   });
 
 /** Runs the entry, then opens its menu. Only an interruption or the end of the input closes the menu above. */
-async function openEntry(prompter: Prompter, { run, menu }: Pick<MenuEntry, 'run' | 'menu'>, first = { chosen: true }) {
+async function openEntry(
+  prompter: Prompter,
+  { run, menu }: Pick<PlainMenuEntry, 'run' | 'menu'>,
+  first = { chosen: true },
+) {
   try {
     await run?.();
   } catch (thrown) {
@@ -109,7 +113,7 @@ export async function runHealthPrompt(
   prompter: Prompter,
   source: HealthSource,
   out: (line: string) => void,
-  diagnose?: Pick<MenuEntry, 'run' | 'menu'>,
+  diagnose?: Pick<PlainMenuEntry, 'run' | 'menu'>,
 ): Promise<void> {
   const prompt = t`Enter updates, a name shows that member,${diagnose ? t` d diagnoses,` : ''} < goes back> `;
   try {

@@ -13,7 +13,7 @@ import { detectCapabilities } from '../../terminal/capabilities.ts';
 import { prepareTerminal } from '../../terminal/prepare.ts';
 import { wrap } from '../../terminal/width.ts';
 import type { CommandIo } from '../io.ts';
-import { getLineSource, interruptedError, type LineStreams } from './lines.ts';
+import { createPromptInterruptedError, getLineSource, type LineStreams } from './lines.ts';
 
 export interface PromptChoice {
   value: string;
@@ -32,7 +32,7 @@ export interface Prompter {
    * @returns the trimmed text
    * @throws WizardError `interrupted`, `no-terminal`
    */
-  text(prompt: string, mend?: string): Promise<string>;
+  text(prompt: string, rejected?: string): Promise<string>;
   /** The lines of a paste that followed the last answer. They no longer answer the next prompts. */
   takePasted(): string[];
   /** Without echo. */
@@ -72,8 +72,8 @@ function openPrompter(streams: LineStreams): Prompter {
   // Prompts may quote hosts or certificates, so escape control characters.
   const print = (...texts: string[]) =>
     void output.write(texts.map((text) => `${clean(hideSecrets(nameProgram(text)))}\n`).join(''));
-  const text = async (prompt: string, mend?: string): Promise<string> =>
-    (await lines.ask(clean(prompt), mend && cleanLine(mend))).trim();
+  const text = async (prompt: string, rejected?: string): Promise<string> =>
+    (await lines.ask(clean(prompt), rejected && cleanLine(rejected))).trim();
   // Buffered lines answer the next prompt, whatever its kind.
   const prompts = () => canEdit && !lines.hasPending;
   const list = (choices: readonly PromptChoice[]) =>
@@ -140,6 +140,6 @@ async function runPrompt<T>(question: (prompts: Prompts) => Promise<T>): Promise
     return await question(await import('@inquirer/prompts'));
   } catch (thrown) {
     const name = thrown instanceof Error ? thrown.name : '';
-    throw name === 'ExitPromptError' || name === 'AbortPromptError' ? interruptedError() : thrown;
+    throw name === 'ExitPromptError' || name === 'AbortPromptError' ? createPromptInterruptedError() : thrown;
   }
 }

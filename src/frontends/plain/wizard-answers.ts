@@ -14,10 +14,10 @@ export function handleShortcut(
   prompter: Prompter,
   state: WizardState,
   typed: string,
-  mend = '',
+  rejected = '',
 ): WizardState | undefined {
   // The user may have typed the command behind the rejected text. No rejected answer ends in either character.
-  const is = (command: string) => typed === command || (mend !== '' && typed.endsWith(command));
+  const is = (command: string) => typed === command || (rejected !== '' && typed.endsWith(command));
   if (is('?')) {
     explainQuestion(prompter, state);
     return state;
@@ -47,5 +47,7 @@ export function printError(prompter: Prompter, after: WizardState): WizardState 
 }
 
 /** Enter alone corrects nothing: after rejected text was confirmed unchanged, the next prompt is empty again. */
-export const dropRepeated = (after: WizardState, typed: string, mend: string | undefined): WizardState =>
-  after.error !== undefined && typed === mend ? { ...after, typed: { ...after.typed, [after.current]: '' } } : after;
+export const dropRepeated = (after: WizardState, typed: string, rejected: string | undefined): WizardState =>
+  after.error !== undefined && typed === rejected
+    ? { ...after, typed: { ...after.typed, [after.current]: '' } }
+    : after;

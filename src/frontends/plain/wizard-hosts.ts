@@ -25,7 +25,7 @@ export async function askHosts(
   options: PlainWizardOptions,
   again: boolean,
 ): Promise<WizardState> {
-  const mend = before.typed.hosts;
+  const rejected = before.typed.hosts;
   // A command replaces the rejected text, too.
   const state = { ...before, typed: { ...before.typed, hosts: '' } };
   const hosts = state.answers.hosts ?? [];
@@ -38,7 +38,7 @@ export async function askHosts(
     if (hosts.length > 0) prompter.printText(HOST_HELP);
     if (!again) prompter.printText(IMPORT_HELP);
   }
-  const typed = await prompter.text(t`host ${hosts.length + 1}> `, mend);
+  const typed = await prompter.text(t`host ${hosts.length + 1}> `, rejected);
   const command = /^([xuet])\s*(\d{1,2})$/.exec(typed);
   if (command) {
     const index = Number(command[2]) - 1;
@@ -54,7 +54,7 @@ export async function askHosts(
     return probeHosts(prompter, edited, changed, options);
   }
   if (typed === 'i') return askImports(prompter, state, options);
-  const jump = handleShortcut(prompter, state, typed, mend);
+  const jump = handleShortcut(prompter, state, typed, rejected);
   if (jump !== undefined) return jump;
   if (typed === '') return printError(prompter, reduce(state, { type: 'next', text: '' }));
   const text = isListStart(typed) ? [typed, ...prompter.takePasted()].join('\n') : typed;
@@ -62,7 +62,7 @@ export async function askHosts(
   const added = dropRepeated(
     printError(prompter, reduce(state, { type: 'addHosts', text, typed, ...found })),
     typed,
-    mend,
+    rejected,
   );
   if (added.notice !== undefined) prompter.printText(`▲ ${added.notice}`);
   return probeHosts(prompter, added, (added.answers.hosts ?? []).slice(hosts.length), options);
@@ -75,16 +75,16 @@ async function probeHosts(
   hosts: readonly HostAnswer[],
   options: PlainWizardOptions,
 ): Promise<WizardState> {
-  let told = state;
+  let updated = state;
   const refusing: HostAnswer[] = [];
   for (const host of hosts) {
     prompter.print(t`  Checking ${cleanLine(host.name)}…`);
     const { lines, refusesLogin, ...found } = await options.probeHost(host);
     prompter.print(...lines);
-    told = reduce(told, { type: 'seenHost', host, ca: undefined, ...found });
+    updated = reduce(updated, { type: 'seenHost', host, ca: undefined, ...found });
     if (refusesLogin) refusing.push(host);
   }
-  return refusing.length === 0 ? told : askOtherUser(prompter, told, refusing, options);
+  return refusing.length === 0 ? updated : askOtherUser(prompter, updated, refusing, options);
 }
 
 /** Asks for another user name for all hosts that rejected the previous one. */
@@ -128,7 +128,7 @@ async function askImports(prompter: Prompter, state: WizardState, options: Plain
       detail: cleanLine([from, model, through && t`through ${through}`].filter(Boolean).join(', ')),
     })),
   );
-  for (const remark of found.warnings) prompter.printText(`· ${cleanLine(remark)}`);
+  for (const warning of found.warnings) prompter.printText(`· ${cleanLine(warning)}`);
   if (offered.length === 0) {
     if (found.hosts.length > 0) prompter.print(t`All of them are in your list already.`);
     return state;
@@ -161,9 +161,9 @@ async function editField(
 ): Promise<WizardState | undefined> {
   const host = state.answers.hosts?.[index];
   const present = host === undefined ? '' : formatHostField(host, field);
-  for (let mend = ''; ; ) {
-    const typed = await prompter.text(`  ${label}${present === '' ? '' : ` [${cleanLine(present)}]`}> `, mend);
-    const jump = handleShortcut(prompter, state, typed, mend);
+  for (let rejected = ''; ; ) {
+    const typed = await prompter.text(`  ${label}${present === '' ? '' : ` [${cleanLine(present)}]`}> `, rejected);
+    const jump = handleShortcut(prompter, state, typed, rejected);
     if (jump === state) continue;
     if (jump !== undefined) return undefined;
     if (typed === '' || typed === present) return state;
@@ -172,7 +172,7 @@ async function editField(
       reduce(state, { type: 'editHost', index, field, text: typed === '-' ? '' : typed }),
     );
     if (after.error === undefined) return after;
-    mend = typed;
+    rejected = typed;
   }
 }
 
@@ -188,8 +188,8 @@ export async function askNames(
     named = next;
     const now = named.answers.hosts?.[index];
     if (now === undefined) continue;
-    const remark = describeDnsMismatch(now, await resolveNames(now.dnsNames));
-    if (remark !== undefined) prompter.printText(`▲ ${remark}`);
+    const warning = describeDnsMismatch(now, await resolveNames(now.dnsNames));
+    if (warning !== undefined) prompter.printText(`▲ ${warning}`);
   }
   return printError(prompter, reduce(named, { type: 'next', text: '' }));
 }
@@ -199,16 +199,16 @@ export async function askSans(prompter: Prompter, state: WizardState): Promise<W
   const text = getFieldText(state);
   const answers = previewAnswers(state, text);
   prompter.print(...toTexts(renderSanTable(answers, prompter.cells)));
-  const remarks = listSanHints(answers);
-  const open = remarks.flatMap(({ add }) => add ?? []);
-  for (const { severity, text: said, add } of remarks)
+  const hints = listSanHints(answers);
+  const open = hints.flatMap(({ add }) => add ?? []);
+  for (const { severity, text: hint, add } of hints)
     prompter.printText(
-      `${severity === 'warn' ? '▲' : '·'} ${cleanLine(said)}${add === undefined ? '' : t` Type a ${open.indexOf(add) + 1} to add it.`}`,
+      `${severity === 'warn' ? '▲' : '·'} ${cleanLine(hint)}${add === undefined ? '' : t` Type a ${open.indexOf(add) + 1} to add it.`}`,
     );
   if (text !== '') prompter.printText(t`Added: ${cleanLine(text)} (- takes all of it back).`);
-  for (let mend = ''; ; ) {
-    const typed = await prompter.text(t`Enter when it is right, or type more names and addresses> `, mend);
-    const jump = handleShortcut(prompter, state, typed, mend);
+  for (let rejected = ''; ; ) {
+    const typed = await prompter.text(t`Enter when it is right, or type more names and addresses> `, rejected);
+    const jump = handleShortcut(prompter, state, typed, rejected);
     if (jump !== undefined) return jump;
     if (typed === '') return printError(prompter, reduce(state, { type: 'next', text }));
     const number = /^a\s*(\d{1,3})?$/.exec(typed);
@@ -220,7 +220,7 @@ export async function askSans(prompter: Prompter, state: WizardState): Promise<W
         : getQuestion(state).validate(more, state.answers, state.context);
     if (problem === undefined) return reduce(state, { type: 'type', text: more });
     printError(prompter, { ...state, error: problem });
-    mend = typed;
+    rejected = typed;
   }
 }
 

@@ -12,8 +12,8 @@ import { listChosen, listOptional, parseNumbers } from '../../wizard/multi-selec
 import { normalizeAnswer } from '../../wizard/questions/common.ts';
 import { getMessage, getQuestion, listReviewRows, reduce, startWizard, toDraft } from '../../wizard/reducer.ts';
 import { listHints } from '../../wizard/review.ts';
+import { listSteps } from '../../wizard/sequence.ts';
 import type { Answers, WizardDraft, WizardState } from '../../wizard/types.ts';
-import { listSteps } from '../../wizard/way.ts';
 import { isInputEnded } from './lines.ts';
 import type { Prompter } from './prompter.ts';
 import { dropRepeated, getPreset, goBack, handleShortcut, printError } from './wizard-answers.ts';
@@ -28,7 +28,10 @@ const KEPT = t`Your answers are kept: etcd-wizard new continues with them.`;
  * @returns undefined if the user left. The draft is kept then
  * @throws WizardError `interrupted`, `no-terminal` when a pipe ends early; the draft is kept
  */
-export async function plainWizard(prompter: Prompter, options: PlainWizardOptions): Promise<Answers | undefined> {
+export async function askWizardQuestions(
+  prompter: Prompter,
+  options: PlainWizardOptions,
+): Promise<Answers | undefined> {
   let state = await startOrResume(prompter, options);
   prompter.print(t`New cluster`);
   prompter.printText(HELP);
@@ -116,16 +119,16 @@ async function askText(prompter: Prompter, state: WizardState): Promise<WizardSt
   const preset = getPreset(state);
   const mayBeNone =
     preset !== '' && (question.kind === 'list' || question.validate('', state.answers, state.context) === undefined);
-  const mend = state.typed[question.id];
+  const rejected = state.typed[question.id];
   const typed = await prompter.text(
     `${preset === '' ? '' : `[${cleanLine(preset)}]`}${mayBeNone ? t` (- for none)` : ''}> `,
-    mend,
+    rejected,
   );
   const text = typed === '' ? preset : typed === '-' && mayBeNone ? '' : typed;
-  const jump = handleShortcut(prompter, state, typed, mend);
+  const jump = handleShortcut(prompter, state, typed, rejected);
   if (jump !== undefined) return jump;
   const after = printError(prompter, reduce(state, { type: 'next', text }));
-  if (after.error !== undefined) return dropRepeated(after, typed, mend);
+  if (after.error !== undefined) return dropRepeated(after, typed, rejected);
   const echo = question.echo?.(text, Date.now(), state.context);
   if (echo !== undefined) prompter.printText(`· ${echo}`);
   return after;
@@ -140,10 +143,10 @@ async function inspectNamedCa(
 ): Promise<WizardState> {
   const file = after.answers.caFile;
   if (file === undefined || file === before.answers.caFile) return after;
-  const told = reduce(after, { type: 'seenCa', file, ca: await options.inspectCa(file) });
-  const message = getMessage(told);
+  const updated = reduce(after, { type: 'seenCa', file, ca: await options.inspectCa(file) });
+  const message = getMessage(updated);
   if (message !== undefined) prompter.printText(`▲ ${message}`);
-  return told;
+  return updated;
 }
 
 /** Continues whatever the result is. */

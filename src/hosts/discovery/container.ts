@@ -10,13 +10,13 @@ import {
   toArray,
   toText,
 } from '../../etcd/launch-config.ts';
-import type { ServiceManager } from './types.ts';
+import type { EtcdService } from './types.ts';
 
 /**
  * @param fields tool, id and owner of the container
  * @param answer a JSON object, then one JSON string per line for each variable
  */
-export function parseContainer([tool = '', id = '', owner = '']: readonly string[], answer: string): ServiceManager[] {
+export function parseContainer([tool = '', id = '', owner = '']: readonly string[], answer: string): EtcdService[] {
   // If it is truncated or missing, evidence comes from the process alone.
   const [about, ...variables] = answer.split('\n').map(parseJson);
   const field = (name: string): string => toText(getField(about, name));
@@ -83,7 +83,7 @@ export function parseContainer([tool = '', id = '', owner = '']: readonly string
 }
 
 /** Undefined if it shares the network of the host or another container. */
-function parseNetwork(about: unknown): NonNullable<ServiceManager['container']>['network'] {
+function parseNetwork(about: unknown): NonNullable<EtcdService['container']>['network'] {
   const mode = toText(getField(about, 'NetworkMode'));
   if (mode === '' || /^(host|none|container:.*|ns:.*)$/.test(mode)) return undefined;
   const networks = getField(about, 'Networks');
@@ -105,15 +105,12 @@ function parseNetwork(about: unknown): NonNullable<ServiceManager['container']>[
 }
 
 /** Assigns containers to the units that run them. Units that only start a missing container are dropped. */
-export function assignToUnits(
-  units: readonly ServiceManager[],
-  containers: readonly ServiceManager[],
-): ServiceManager[] {
-  const words = ({ launch }: ServiceManager) =>
+export function assignToUnits(units: readonly EtcdService[], containers: readonly EtcdService[]): EtcdService[] {
+  const words = ({ launch }: EtcdService) =>
     getEtcdArguments(launch.command)
       ?.map(({ value }) => value)
       .join('\0');
-  const unitOf = (container: ServiceManager): ServiceManager | undefined =>
+  const unitOf = (container: EtcdService): EtcdService | undefined =>
     units.find(
       ({ launch: { container: run } }) =>
         run !== undefined && run.name !== '' && run.name === container.container?.name,
@@ -121,8 +118,8 @@ export function assignToUnits(
     units.find(
       (unit) => unit.launch.container?.name === '' && words(unit) !== undefined && words(unit) === words(container),
     );
-  const taken = new Set<ServiceManager>();
-  const merged = containers.map((container): ServiceManager => {
+  const taken = new Set<EtcdService>();
+  const merged = containers.map((container): EtcdService => {
     const unit = unitOf(container);
     if (unit === undefined) return container;
     taken.add(unit);

@@ -11,7 +11,7 @@ import { selectDirectives } from './directives.ts';
 import { parseServiceScript } from './openrc.ts';
 import { parseStaticPod } from './static-pod.ts';
 import { listServiceSettings, parseUnit } from './systemd.ts';
-import type { Discovery, ServiceManager } from './types.ts';
+import type { Discovery, EtcdService } from './types.ts';
 
 export function parseDiscovery({ records, facts }: HostReport): Discovery {
   const texts = parseTexts(records);
@@ -48,7 +48,7 @@ export function parseDiscovery({ records, facts }: HostReport): Discovery {
 const K3S_CONFIG = '/var/lib/rancher/k3s/server/db/etcd/config';
 
 /** K3s embeds etcd and writes its configuration to a file. */
-function parseK3s(pid: number): { process: EtcdProcess; manager: ServiceManager } {
+function parseK3s(pid: number): { process: EtcdProcess; manager: EtcdService } {
   const argv = ['etcd', `--config-file=${K3S_CONFIG}`];
   return {
     process: { pid, user: 'root', service: 'k3s', cwd: '/', uid: 0, argv, environment: {} },
@@ -77,7 +77,7 @@ function parseSystemdService(
   about: Record<string, string>,
   hostname: string,
   text: Discovery['findText'],
-): ServiceManager[] {
+): EtcdService[] {
   const { Id: id = '', LoadState, ActiveState = '', SubState = '', Result = 'success', InvocationID = '' } = about;
   if (id === '' || LoadState === 'not-found') return [];
   const paths = [about.FragmentPath ?? '', ...(about.DropInPaths ?? '').split(' ')].filter(Boolean);
@@ -111,7 +111,7 @@ function parseSystemdService(
 function parseOpenrcService(
   [name = '', state = '', , pid]: readonly string[],
   text: Discovery['findText'],
-): ServiceManager[] {
+): EtcdService[] {
   const paths = ['/etc/rc.conf', `/etc/conf.d/${name}`, `/etc/init.d/${name}`];
   const launch = parseServiceScript({ name, texts: paths.flatMap((path) => text(path) ?? []) });
   if (launch === undefined || getEtcdArguments(launch.command) === undefined) return [];

@@ -5,12 +5,12 @@ import type { EtcdProcess } from '../../base/facts.ts';
 import type { EffectiveSetting } from '../../etcd/effective-settings.ts';
 import { type EffectiveSettings, type LaunchInput, resolveSettings } from '../../etcd/effective-settings.ts';
 import { getEtcdArguments, type LaunchConfig, type Mount, toHostPath } from '../../etcd/launch-config.ts';
-import type { Discovery, ServiceManager } from './types.ts';
+import type { Discovery, EtcdService } from './types.ts';
 
 /** An etcd instance of a host, running or not. */
 export interface EtcdInstance {
   process?: EtcdProcess;
-  manager?: ServiceManager;
+  manager?: EtcdService;
   /** "systemd: etcd.service", "by hand" */
   label: string;
   effective: EffectiveSettings;
@@ -115,7 +115,7 @@ function listInstances(found: Discovery): EtcdInstance[] {
 }
 
 /** @returns none if the service manager does not start a member */
-function createInstance(found: Discovery, manager?: ServiceManager, running?: EtcdProcess): EtcdInstance[] {
+function createInstance(found: Discovery, manager?: EtcdService, running?: EtcdProcess): EtcdInstance[] {
   const { launch, container } = manager ?? {};
   const version = running?.version ?? parseImageVersion(manager);
   const process = running && { ...running, version };
@@ -154,15 +154,12 @@ function createInstance(found: Discovery, manager?: ServiceManager, running?: Et
 }
 
 /** systemd and OpenRC default to the root folder. Only root can read the working directory of other processes. */
-function resolvePath(path: string, manager?: ServiceManager, process?: EtcdProcess): string {
+function resolvePath(path: string, manager?: EtcdService, process?: EtcdProcess): string {
   const directory = process?.cwd ?? (manager ? manager.launch.workingDirectory || '/' : '');
   return directory.startsWith('/') || path.startsWith('/') ? posix.resolve(directory, path) : path;
 }
 
-function findManager(
-  { pid, container, service, argv }: EtcdProcess,
-  { managers }: Discovery,
-): ServiceManager | undefined {
+function findManager({ pid, container, service, argv }: EtcdProcess, { managers }: Discovery): EtcdService | undefined {
   const byPid = managers.find(({ mainPid }) => mainPid === pid);
   if (byPid) return byPid;
   if (container !== undefined) {
@@ -178,12 +175,12 @@ function hasSameArguments(command: LaunchConfig['command'], argv: readonly strin
   return words.slice(1).sort().join('\0') === argv.slice(1).sort().join('\0');
 }
 
-const parseImageVersion = (manager: ServiceManager | undefined): string | undefined =>
+const parseImageVersion = (manager: EtcdService | undefined): string | undefined =>
   /[:-]v?(\d+\.\d+\.\d+)(?:-\d+)?(?:@|$)/.exec(manager?.launch.image ?? '')?.[1];
 
 /** Reads configuration files and reports them by their host path. */
 const createConfigReader =
-  (found: Discovery, manager?: ServiceManager, process?: EtcdProcess): LaunchInput['configFile'] =>
+  (found: Discovery, manager?: EtcdService, process?: EtcdProcess): LaunchInput['configFile'] =>
   (name) => {
     const whole = resolvePath(name, manager, process);
     const inside = process ? process.container && process.pid : manager?.kind === 'container' && manager.name;

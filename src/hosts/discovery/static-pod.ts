@@ -10,19 +10,19 @@ import {
   toText,
 } from '../../etcd/launch-config.ts';
 import type { FactRecord } from '../facts-lines.ts';
-import type { Discovery, ServiceManager } from './types.ts';
+import type { Discovery, EtcdService } from './types.ts';
 
 /** @param states of its containers from crictl, newest first */
 export function parseStaticPod(
   path: string,
   text: Discovery['findText'],
   [newest]: readonly FactRecord[],
-): ServiceManager[] {
+): EtcdService[] {
   const launch = parseManifest(path, text(path)?.text ?? '');
   if (launch === undefined) return [];
-  const [id = '', told = ''] = newest?.fields ?? [];
+  const [id = '', status = ''] = newest?.fields ?? [];
   const [, state = '', code = '', attempt = '', reason = ''] =
-    /^CONTAINER_([A-Z]+) (-?\d+|<no value>) (\d+|<no value>) ?(.*)$/.exec(told) ?? [];
+    /^CONTAINER_([A-Z]+) (-?\d+|<no value>) (\d+|<no value>) ?(.*)$/.exec(status) ?? [];
   return [
     {
       kind: 'static-pod',

@@ -1,7 +1,7 @@
 /** Types of the etcd instances that the discovery script found on a host. */
 import type { EtcdProcess } from '../../base/facts.ts';
 import type { LaunchConfig } from '../../etcd/launch-config.ts';
-import type { TextFile } from '../facts-system.ts';
+import type { SettingsFile } from '../facts-system.ts';
 
 /** Limit, user or sandbox setting of a systemd unit or drop-in. Of variables only the name. */
 export interface Directive {
@@ -12,7 +12,7 @@ export interface Directive {
 }
 
 /** A service that starts etcd, or should. */
-export interface ServiceManager {
+export interface EtcdService {
   kind: 'systemd' | 'openrc' | 'static-pod' | 'container' | 'k3s';
   /** "systemd: etcd.service" */
   label: string;
@@ -60,10 +60,10 @@ export interface Discovery {
   processes: EtcdProcess[];
   /** Running etcd proxies, by command: "etcd grpc-proxy". */
   proxies: (RunningProxy & { listen: string })[];
-  managers: ServiceManager[];
+  managers: EtcdService[];
   kubelet: boolean;
   /** @param inside process or container that the path belongs to */
-  findText(path: string, inside?: number | string): TextFile | undefined;
+  findText(path: string, inside?: number | string): SettingsFile | undefined;
   /** Unreadable text files. */
   denied: string[];
   /** Masked systemd units, whose content is unavailable. */

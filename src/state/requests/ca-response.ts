@@ -27,7 +27,7 @@ export function parseCaResponse(name: string, bytes: Buffer): CaResponse {
   try {
     const { certificates, keys, pkcs12Files, others } = readPkiFile(bytes);
     const opened = pkcs12Files.map(openContainer);
-    const found = [...certificates.flatMap(unwrapped), ...opened.flatMap((each) => each?.certificates ?? [])];
+    const found = [...certificates.flatMap(unwrapPkcs7), ...opened.flatMap((each) => each?.certificates ?? [])];
     const privateKey = keys.length > 0 || opened.some((each) => each === undefined || each.keys.length > 0);
     const request = others.includes(t`a certificate request`);
     const [other] = others;
@@ -60,7 +60,7 @@ function openContainer(der: Buffer): Pkcs12Content | undefined {
 }
 
 /** Microsoft’s certificate services write PKCS#7 between the marks of a certificate. */
-function unwrapped(der: Buffer): Buffer[] {
+function unwrapPkcs7(der: Buffer): Buffer[] {
   let inner: PkiFile;
   try {
     inner = readPkiFile(der);

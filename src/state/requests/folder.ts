@@ -59,7 +59,7 @@ export class RequestFolder {
    * @throws WizardError `state` when the index is damaged
    */
   async read(): Promise<Records> {
-    const looked = await Promise.all(
+    const checked = await Promise.all(
       Object.entries(await this.#records()).map(async ([id, record]) => {
         const { spec, keySha256 } = record;
         const key = spec.host === undefined ? await this.clientKey(spec.commonName) : undefined;
@@ -67,7 +67,7 @@ export class RequestFolder {
         return [id, lost ? { ...record, lost: true as const } : record] as const;
       }),
     );
-    return Object.fromEntries(looked);
+    return Object.fromEntries(checked);
   }
 
   /** A client's pending key. A secret. */
@@ -125,7 +125,7 @@ export class RequestFolder {
         try {
           const { bytes } = await readRegularFile(path, MAX_RESPONSE_BYTES);
           // The CA's operator may have overwritten the request with the certificate.
-          return ours.get(name) === withoutBreaks(bytes.toString('latin1')) ? [] : [parseCaResponse(name, bytes)];
+          return ours.get(name) === removeLineBreaks(bytes.toString('latin1')) ? [] : [parseCaResponse(name, bytes)];
         } catch (cause) {
           if (!(cause instanceof UnreadableFileError)) throw cause;
           const problem = t`It cannot be read. ${cause.message}`;
@@ -181,7 +181,7 @@ export class RequestFolder {
     return this.#enqueue(async () => {
       await mkdir(this.folder, { recursive: true, mode: 0o700 });
       const before = await this.#records();
-      const after = sorted(change(before));
+      const after = sortRecords(change(before));
       const gone = Object.entries(before).filter(([id, { csrPem }]) => after[id]?.csrPem !== csrPem);
       const over = Object.keys(after).length === 0;
       await this.#keep(stamp, over ? await this.#files() : gone.map(([, { spec }]) => getRequestFile(spec)));
@@ -212,7 +212,7 @@ export class RequestFolder {
   /** The requests that this program wrote, by file name. */
   async #written(): Promise<Map<string, string>> {
     return new Map(
-      Object.values(await this.#records()).map(({ spec, csrPem }) => [getRequestFile(spec), withoutBreaks(csrPem)]),
+      Object.values(await this.#records()).map(({ spec, csrPem }) => [getRequestFile(spec), removeLineBreaks(csrPem)]),
     );
   }
 
@@ -233,8 +233,8 @@ export class RequestFolder {
 }
 
 /** A mail or git may have changed the line ends. */
-const withoutBreaks = (text: string): string => text.replace(/\s/g, '');
+const removeLineBreaks = (text: string): string => text.replace(/\s/g, '');
 
 /** By host and certificate, pi2 before pi10, regardless of which host finished first. */
-const sorted = (records: Records): Records =>
+const sortRecords = (records: Records): Records =>
   Object.fromEntries(Object.entries(records).sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true })));

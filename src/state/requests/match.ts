@@ -60,21 +60,21 @@ export function matchResponses(input: MatchInput): MatchResult {
   const { answers, settled } = input;
   const result: MatchResult = { certificates: {}, used: [], refused: [], notes: [] };
   const refuse = (file: string, text: string) => result.refused.push({ file, text: cleanLine(text) });
-  const candidates = answers.flatMap((answer) => readable(answer, refuse));
+  const candidates = answers.flatMap((answer) => parseCandidates(answer, refuse));
   const authorities = candidates.filter(({ info }) => info.isCa);
   const requests = Object.entries(input.requests);
   const known = [...settled, ...requests.map(([, { publicKey }]) => publicKey)];
   for (const { file, info } of candidates)
     if (!info.isCa && !known.includes(info.publicKey))
-      refuse(file, t`${nameOf(info)} belongs to none of the open requests: its key is another one.`);
+      refuse(file, t`${formatName(info)} belongs to none of the open requests: its key is another one.`);
   for (const [id, { spec, publicKey }] of requests) {
     // If several were returned, the one that expires last.
-    const judged = uniqueCertificates(candidates.filter(({ info }) => info.publicKey === publicKey))
+    const evaluated = uniqueCertificates(candidates.filter(({ info }) => info.publicKey === publicKey))
       .sort((a, b) => b.info.notAfter - a.info.notAfter)
-      .map((candidate) => ({ candidate, ...judge(spec, candidate, authorities, input) }));
-    const good = judged.find(({ problems }) => problems.length === 0);
+      .map((candidate) => ({ candidate, ...evaluateCandidate(spec, candidate, authorities, input) }));
+    const good = evaluated.find(({ problems }) => problems.length === 0);
     if (good === undefined) {
-      for (const { candidate, problems } of judged)
+      for (const { candidate, problems } of evaluated)
         refuse(candidate.file, t`The certificate for ${id} cannot be used: ${problems.join('; ')}.`);
       continue;
     }
@@ -86,7 +86,7 @@ export function matchResponses(input: MatchInput): MatchResult {
 }
 
 /** The certificates of a file; the rest is reported. */
-function readable(answer: CaResponse, refuse: (file: string, text: string) => void): Candidate[] {
+function parseCandidates(answer: CaResponse, refuse: (file: string, text: string) => void): Candidate[] {
   const { name, certificates, privateKey, request, problem } = answer;
   if (privateKey && problem === undefined) {
     refuse(
@@ -110,11 +110,11 @@ function readable(answer: CaResponse, refuse: (file: string, text: string) => vo
   });
 }
 
-const nameOf = ({ commonName, subject, serial }: CertificateInfo): string =>
+const formatName = ({ commonName, subject, serial }: CertificateInfo): string =>
   `"${commonName ?? (subject || t`serial ${serial}`)}"`;
 
 /** Returns a certificate's faults, its notes, and the PEM to install on the member. */
-function judge(
+function evaluateCandidate(
   spec: LeafSpec,
   { pem, info, certificate }: Candidate,
   authorities: readonly Candidate[],
@@ -132,7 +132,7 @@ function judge(
   // Problems that the plan would find use its wording; chain problems use the verification's.
   const faults = findLeafProblems(spec, info, now, undefined, [], true);
   const chain = (verified.ok ? [] : verified.problems)
-    .filter(({ code }) => faults.length === 0 || !TOLD_BY_PLAN.includes(code))
+    .filter(({ code }) => faults.length === 0 || !REPORTED_BY_PLAN.includes(code))
     .map(({ message }) => message.replace(/\.$/, ''));
   const problems = [...new Set([...faults, ...chain])];
   if (problems.length > 0 || !verified.ok) return { ...none, problems };
@@ -140,18 +140,19 @@ function judge(
   const above = orderChain(path.at(-1) ?? certificate, [...parseChain(roots), ...parseChain(intermediates)], now).chain;
   return {
     problems,
-    notes: [...differences(spec, info), ...lifetime(spec, info, now)],
+    notes: [...listDifferences(spec, info), ...describeShortLifetime(spec, info, now)],
     // From the leaf's issuer up to, but excluding, the root, which is never sent in a handshake.
     pem: pem + toCertificatePem(...[...path, ...above].filter(({ info }) => !info.selfSigned)),
   };
 }
 
-const TOLD_BY_PLAN = ['incompatible-usage', 'expired', 'not-yet-valid'];
+const REPORTED_BY_PLAN = ['incompatible-usage', 'expired', 'not-yet-valid'];
 
 /** Differences that `leafMatches` tolerates: extra names or usages, or another subject where it does not matter. */
-const differences = (spec: LeafSpec, info: CertificateInfo): string[] => findLeafProblems(spec, info, info.notBefore);
+const listDifferences = (spec: LeafSpec, info: CertificateInfo): string[] =>
+  findLeafProblems(spec, info, info.notBefore);
 
-function lifetime({ validityDays }: LeafSpec, { notAfter }: CertificateInfo, now: number): string[] {
+function describeShortLifetime({ validityDays }: LeafSpec, { notAfter }: CertificateInfo, now: number): string[] {
   const days = Math.floor((notAfter - now) / DAY_MS);
   // Tolerates one day, for the CA's clock or rounding to the end of a day.
   if (days >= validityDays - 1) return [];

@@ -49,7 +49,7 @@ export function renderRequestsReadme(cluster: string, called: string, records: r
     '',
     ...step(days),
     '',
-    ...desk(days),
+    ...operator(days),
     '',
     'What comes back',
     '===============',
@@ -120,7 +120,7 @@ const step = (days: number): string[] => [
   '    done',
 ];
 
-const desk = (days: number): string[] => [
+const operator = (days: number): string[] => [
   'By a desk (a corporate CA, Active Directory Certificate Services): send the .csr files and this text. The template must',
   `  - have both application policies, server authentication and client authentication, and ${days} days or less;`,
   '  - take subject and alternative names from the request ("Supply in the request"), IP addresses among them.',

@@ -1,7 +1,7 @@
 /** Hosts described by named values: columns of a table, variables of an inventory, fields of a document. */
 import { isIP } from 'node:net';
 import { isDnsName, MEMBER_NAME } from '../../profile/names.ts';
-import { FIELD_TITLES, type Field } from './titles.ts';
+import { FIELD_TITLES, type ListField } from './titles.ts';
 import type { ListedHost } from './types.ts';
 import { findAddresses, isAddressLike, isInterface, trimAddress } from './words.ts';
 
@@ -9,7 +9,7 @@ import { findAddresses, isAddressLike, isInterface, trimAddress } from './words.
 export type HostRecord = Readonly<Record<string, string>>;
 
 /** The first value of a field that is usable; Ansible's templates have no value before it runs. */
-const readField = (record: HostRecord, field: Field, isFine = (_value: string) => true): string | undefined =>
+const readField = (record: HostRecord, field: ListField, isFine = (_value: string) => true): string | undefined =>
   FIELD_TITLES[field]
     .map((title) => record[title]?.trim() ?? '')
     .find((each) => each !== '' && !each.includes('{{') && isFine(each));

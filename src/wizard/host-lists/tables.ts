@@ -134,8 +134,8 @@ function readAligned(text: string): ListResult | undefined {
   const rows = lines.slice(at + 1).flatMap(({ text: row, line }): Row[] => {
     const words = row.trim().split(/\s+/);
     const isWhole = !isSpaced || words.length === columns.length;
-    const ways = [...(isSpaced ? placeWords(row, columns) : []), ...(isWhole ? [words] : [])];
-    const placed = ways.find((each) => address < 0 || isAddressCell(each[address] ?? ''));
+    const placements = [...(isSpaced ? placeWords(row, columns) : []), ...(isWhole ? [words] : [])];
+    const placed = placements.find((each) => address < 0 || isAddressCell(each[address] ?? ''));
     // A single word continues the cell above it. A neighbor without a hardware address did not answer.
     const isRow = (words.length > 1 || columns.length === 1) && !words.includes('(incomplete)');
     const cells = isRow ? (placed ?? findCells(row, fields, address)) : undefined;
@@ -192,7 +192,7 @@ function placeWords(row: string, columns: readonly { start: number }[]): string[
 }
 
 /** Infers missing column titles from the shape of the cells. Each title is used once. */
-const LOOKS: readonly (readonly [title: string, isFine: (cell: string, row: number) => boolean])[] = [
+const COLUMN_SHAPES: readonly (readonly [title: string, isFine: (cell: string, row: number) => boolean])[] = [
   ['ip', (cell) => isAddressLike(trimAddress(cell.replace(/^.*@/, '')))],
   ['number', (cell, row) => cell.replace(/\.$/, '') === String(row + 1)],
   ['user', isUsualLogin],
@@ -213,7 +213,7 @@ function readUntitled(rows: readonly Row[], delimiter: string): ListResult | und
     const cells = rows.map(({ cells: all }) => all[column] ?? '');
     const isUnique = new Set(cells).size === cells.length;
     const [title = 'unknown'] =
-      LOOKS.find(
+      COLUMN_SHAPES.find(
         ([name, isFine]) =>
           !titles.includes(name) &&
           (name !== 'name' || isUnique) &&

@@ -75,7 +75,7 @@ const TITLES = {
   ],
 } as const;
 
-export type Field = keyof typeof TITLES;
+export type ListField = keyof typeof TITLES;
 
 /** "IP-Adresse (eth0)" and "ip_adresse" are the same title. */
 export const normalizeTitle = (title: string): string =>
@@ -85,14 +85,14 @@ export const normalizeTitle = (title: string): string =>
     .toLowerCase()
     .replace(/[^\p{L}\p{N}]/gu, '');
 
-const FIELDS = Object.keys(TITLES) as Field[];
+const FIELDS = Object.keys(TITLES) as ListField[];
 
 /** Normalized titles of each field. */
 export const FIELD_TITLES = Object.fromEntries(
   FIELDS.map((field) => [field, TITLES[field].map(normalizeTitle)]),
-) as unknown as Readonly<Record<Field, readonly string[]>>;
+) as unknown as Readonly<Record<ListField, readonly string[]>>;
 
-export const findField = (title: string): Field | undefined => {
+export const findField = (title: string): ListField | undefined => {
   const normal = normalizeTitle(title);
   return FIELDS.find((field) => FIELD_TITLES[field].includes(normal));
 };

@@ -64,7 +64,7 @@ export const validateList = (
   expected: string,
   most: number,
 ): string | undefined => {
-  const bad = splitWords(text).find((word) => !isFine(word));
-  if (bad !== undefined) return t`"${abbreviate(bad)}" is not ${expected}.`;
+  const invalid = splitWords(text).find((word) => !isFine(word));
+  if (invalid !== undefined) return t`"${abbreviate(invalid)}" is not ${expected}.`;
   return splitWords(text).length > most ? t`At most ${most}.` : undefined;
 };

@@ -1,7 +1,7 @@
 /** What is reported of a login, of the state of a Vault, and of a refusal to sign. */
 import { describe, expect, it } from 'vitest';
-import { evaluateHealth, readHealth } from '../../../src/ca/vault/health.ts';
-import type { Identity } from '../../../src/ca/vault/identity.ts';
+import { evaluateVaultHealth, readHealth } from '../../../src/ca/vault/health.ts';
+import type { VaultIdentity } from '../../../src/ca/vault/identity.ts';
 import { inspectLogin } from '../../../src/ca/vault/inspect.ts';
 import { signLeaf } from '../../../src/ca/vault/sign.ts';
 import { parseCertificates } from '../../../src/pki/certificate.ts';
@@ -14,7 +14,7 @@ const DENIED: Reply = { status: 403, errors: ['1 error occurred:\n\t* permission
 const LOOKUP = 'auth/token/lookup-self';
 
 describe('inspectLogin', () => {
-  async function inspect(replies: Replies, auth: Identity['auth'] = 'userpass') {
+  async function inspect(replies: Replies, auth: VaultIdentity['auth'] = 'userpass') {
     vault.reset({ 'pki/roles/more': { data: ROLE }, ...replies });
     const assignments = ['pi1', 'pi1', 'more'].map((role) => ({
       leaf: leafSpec(),
@@ -113,7 +113,7 @@ describe('the health of a Vault', () => {
     [-3_600_000, []],
     [-3_600_001, ['warn']],
   ])('with a clock %d ms ahead gives the findings %j', (aheadMs, severities) => {
-    const findings = evaluateHealth({ version: undefined, standby: false, aheadMs }, 'VAULT', 30);
+    const findings = evaluateVaultHealth({ version: undefined, standby: false, aheadMs }, 'VAULT', 30);
     expect(findings.map(({ severity }) => severity)).toEqual(severities);
   });
 });

@@ -1,7 +1,7 @@
 /** What the steps that prepare a Vault show and send. After a change: npx vitest run test/ca/vault/prepare-steps.test.ts -u */
 import { expect, it } from 'vitest';
 import { evaluateStep } from '../../../src/ca/vault/prepare/evaluate.ts';
-import { formatEnvironment, formatStep, toStepJson } from '../../../src/ca/vault/prepare/format.ts';
+import { formatEnvironment, formatPrepareStep, toStepJson } from '../../../src/ca/vault/prepare/format.ts';
 import { planSteps } from '../../../src/ca/vault/prepare/plan.ts';
 import type { ApiRequest, PrepareStep, StepData } from '../../../src/ca/vault/prepare/types.ts';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
@@ -33,7 +33,7 @@ it('each step shows the commands that equal its requests, and names the rights f
   const steps = [...new Map(listSteps().map((step) => [step.id, step])).values()];
   const lines = steps.flatMap((step) => [
     `=== ${step.id}`,
-    ...formatStep({ step }),
+    ...formatPrepareStep({ step }),
     ...Object.entries(step.look).map(([name, request]) => `reads ${name}: ${showRequest(request)}`),
     ...step.make.map((request) => `sends ${showRequest(request)}`),
     ...step.rights.map(({ path, capabilities }) => `needs ${path}: ${capabilities.join(', ')}`),
@@ -99,7 +99,7 @@ it('what exists already is shown with the commands and requests that change it',
   const lines = Object.entries(FOUND).flatMap(([title, [id, found, ca]]) => {
     const step = findStep(id);
     const state = evaluateStep(step, found, ca, NOW);
-    const shown = state.state === 'missing' ? [] : formatStep({ step, state });
+    const shown = state.state === 'missing' ? [] : formatPrepareStep({ step, state });
     return [
       `=== ${title}: ${state.state}`,
       ...shown,
@@ -139,7 +139,7 @@ it.each([
 
 it('shows both policies whole where only the order of their lines differs', () => {
   const differences = [{ field: 'policy', has: 'a\nb', wanted: 'b\na' }];
-  const lines = formatStep({
+  const lines = formatPrepareStep({
     step: listSteps()[0] as PrepareStep,
     state: { state: 'different', differences, commands: [], requests: [] },
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { evaluateStep } from '../../../src/ca/vault/prepare/evaluate.ts';
-import { formatStep } from '../../../src/ca/vault/prepare/format.ts';
+import { formatPrepareStep } from '../../../src/ca/vault/prepare/format.ts';
 import { listLogins } from '../../../src/ca/vault/prepare/login-steps.ts';
 import { planSteps } from '../../../src/ca/vault/prepare/plan.ts';
 import type { PrepareStep, StepData, StepState } from '../../../src/ca/vault/prepare/types.ts';
@@ -336,7 +336,7 @@ describe('an existing object in Vault', () => {
   it('is shown with escaped control characters', () => {
     const step = stepOf(profileOf(), 'policy:etcd-homelab-pi1', 'policy');
     const state = evaluateStep(step, { object: { policy: '# \u001b[2Jmine\n' } }, undefined, NOW);
-    expect(formatStep({ step, state }).join('\n')).toContain('- # \\x1b[2Jmine');
+    expect(formatPrepareStep({ step, state }).join('\n')).toContain('- # \\x1b[2Jmine');
   });
 });
 

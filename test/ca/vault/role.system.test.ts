@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { evaluateRole } from '../../../src/ca/vault/evaluate-role.ts';
-import { Role } from '../../../src/ca/vault/role.ts';
+import { VaultRole } from '../../../src/ca/vault/role.ts';
 import { createCsr } from '../../../src/pki/leaf.ts';
 import { LIMITS, leaf, ROLES } from './roles.ts';
 import { post } from './set-up.ts';
@@ -26,7 +26,7 @@ describeVault('the evaluation of a role matches Vault', () => {
     const mount = 'int';
     await vault.steps([post(`${mount}/roles/tried`, { ...settings })]);
     const { body } = await vault.ask({ method: 'GET', path: `${mount}/roles/tried` });
-    const role = new Role(mount, 'tried', body.data as Record<string, unknown>);
+    const role = new VaultRole(mount, 'tried', body.data as Record<string, unknown>);
     const { findings } = evaluateRole(role, [spec], LIMITS);
     expect(findings.map(({ id }) => id)).toEqual(refusal === undefined ? [] : [`vault-role-${refusal}`]);
     if (mend !== undefined) expect(findings[0]?.remedy.join('\n')).toMatch(mend);
@@ -53,7 +53,7 @@ describeVault('the evaluation of a role matches Vault', () => {
       const mount = 'int';
       await vault.steps([post(`${mount}/roles/mended`, { ...settings })]);
       const read = async () =>
-        new Role(
+        new VaultRole(
           mount,
           'mended',
           (await vault.ask({ method: 'GET', path: `${mount}/roles/mended` })).body.data as Record<string, unknown>,

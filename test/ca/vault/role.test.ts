@@ -2,14 +2,14 @@
 
 import { describe, expect, it } from 'vitest';
 import { evaluateRole, selectKeyAlgorithm } from '../../../src/ca/vault/evaluate-role.ts';
-import { checkCommonName, filterRefusedAddresses, type NameRefusal, Role } from '../../../src/ca/vault/role.ts';
+import { checkCommonName, filterRefusedAddresses, type NameRefusal, VaultRole } from '../../../src/ca/vault/role.ts';
 import type { LeafSpec } from '../../../src/pki/types.ts';
 import type { KeyAlgorithm } from '../../../src/profile/schema.ts';
 import { LIMITS, leaf, ROLES } from './roles.ts';
 
 describe('the evaluation of a role', () => {
   it.each(ROLES)('finds what it refuses: %s', (_what, settings, refusal, mend, spec = leaf()) => {
-    const role = new Role('int', 'tried', settings);
+    const role = new VaultRole('int', 'tried', settings);
     const { findings, checks } = evaluateRole(role, [spec], LIMITS);
     expect(findings.map(({ id, severity }) => `${severity} ${id}`)).toEqual(
       refusal === undefined ? [] : [`stop vault-role-${refusal}`],
@@ -26,7 +26,7 @@ describe('the evaluation of a role', () => {
       allow_subdomains: true,
       max_ttl: 864_000,
     };
-    const { checks } = evaluateRole(new Role('int', 'pi1', settings), [leaf()], LIMITS);
+    const { checks } = evaluateRole(new VaultRole('int', 'pi1', settings), [leaf()], LIMITS);
     expect(checks).toEqual([
       'The role pi1 signs server certificates for etcd.az1.home, localhost, 10.0.11.1, 127.0.0.1 and ::1; it requires rsa-2048 keys; certificates will be valid for 10 days, not 30.',
     ]);
@@ -67,7 +67,7 @@ it.each<[name: string, settings: Record<string, unknown>, NameRefusal | undefine
   ['a.home', { allow_any_name: true, cn_validations: ['email'] }, 'validation'],
   ['a b', { cn_validations: ['disabled'] }, undefined],
 ])('the common name %s in a role with %j: %s', (name, settings, refusal) => {
-  const role = new Role('pki', 'r', { allowed_domains: ['home', 'etcd-*.lan'], ...settings });
+  const role = new VaultRole('pki', 'r', { allowed_domains: ['home', 'etcd-*.lan'], ...settings });
   expect(checkCommonName(role, name)).toBe(refusal);
 });
 
@@ -77,7 +77,7 @@ it.each([
   [{ allowed_domains: ['home'], allowed_domains_template: true }, false],
   [{ allowed_domains: ['home'], allow_token_displayname: true }, true],
 ])('only Vault knows the names of a role with %j: %s', (settings, expected) => {
-  expect(new Role('pki', 'r', settings).isTemplated).toBe(expected);
+  expect(new VaultRole('pki', 'r', settings).isTemplated).toBe(expected);
 });
 
 describe('the key type', () => {
@@ -97,13 +97,15 @@ describe('the key type', () => {
     ['ec', 521, 'ecdsa-p384', undefined],
     ['ed25519', 0, 'ecdsa-p256', undefined],
   ])('for a role with %s %d, wanted %s: %s', (keyType, keyBits, wished, expected) => {
-    expect(selectKeyAlgorithm(new Role('pki', 'r', { key_type: keyType, key_bits: keyBits }), wished)).toBe(expected);
+    expect(selectKeyAlgorithm(new VaultRole('pki', 'r', { key_type: keyType, key_bits: keyBits }), wished)).toBe(
+      expected,
+    );
   });
 });
 
 describe('the validity of certificates', () => {
   const role = (data: Record<string, unknown>) =>
-    new Role('pki', 'r', { allowed_domains: ['home'], allow_subdomains: true, key_type: 'any', ...data });
+    new VaultRole('pki', 'r', { allowed_domains: ['home'], allow_subdomains: true, key_type: 'any', ...data });
   const days = (data: Record<string, unknown>, validityDays: number, maxLease = LIMITS.maxLease) =>
     evaluateRole(role(data), [leaf({ validityDays })], { ...LIMITS, maxLease }).cappedDays['pi1/server'];
   it.each([
@@ -128,22 +130,22 @@ it.each([
   ['2.10.0', ['10.1.0.1']],
   [undefined, ['10.1.0.1']],
 ])('addresses in the request are held to the role’s ranges since OpenBao 2.6.2 (%s)', (version, refused) => {
-  const role = new Role('pki', 'r', { allowed_ip_sans_cidr: ['10.0.11.0/24'] });
+  const role = new VaultRole('pki', 'r', { allowed_ip_sans_cidr: ['10.0.11.0/24'] });
   expect(filterRefusedAddresses(role, ['10.0.11.1', '10.1.0.1'], version)).toEqual(refused);
 });
 
 it('the evaluation of a role tolerates invalid settings', () => {
   const ranges = ['', 'x', '10.0.0.0', '10.0.0.0/33', '10.0.0.0/-1', '::/129', '10.0.11.0/24'];
-  const role = new Role('pki', 'odd', { allowed_ip_sans_cidr: ranges, use_csr_sans: false });
+  const role = new VaultRole('pki', 'odd', { allowed_ip_sans_cidr: ranges, use_csr_sans: false });
   expect(filterRefusedAddresses(role, ['10.0.11.1', '10.1.0.1', '::1'])).toEqual(['10.1.0.1', '::1']);
   for (const keyType of ['constructor', '__proto__', ''])
-    expect(selectKeyAlgorithm(new Role('pki', 'odd', { key_type: keyType }), 'ecdsa-p256')).toBeUndefined();
+    expect(selectKeyAlgorithm(new VaultRole('pki', 'odd', { key_type: keyType }), 'ecdsa-p256')).toBeUndefined();
 });
 
 it('a role that ignores the names of a request is reported for those that are no host names', () => {
   const settings = { key_type: 'any', allow_any_name: true, enforce_hostnames: false };
   const evaluate = (use_csr_sans: boolean, ...dnsNames: string[]) =>
-    evaluateRole(new Role('int', 'pi1', { ...settings, use_csr_sans }), [leaf({ dnsNames })], LIMITS).findings;
+    evaluateRole(new VaultRole('int', 'pi1', { ...settings, use_csr_sans }), [leaf({ dnsNames })], LIMITS).findings;
   expect([evaluate(true, 'my_pi.home'), evaluate(false, 'pi.home')]).toEqual([[], []]);
   expect(evaluate(false, 'pi.home', 'my_pi.home')).toMatchObject([
     {
@@ -202,7 +204,7 @@ it.each<[string, Record<string, unknown>, Partial<LeafSpec>, string[]]>([
     ],
   ]),
 ])('the command that changes a role is complete for %s', (_, settings, spec, [what, why, change]) => {
-  const role = new Role('int', 'r', { key_type: 'any', allow_any_name: true, ...settings });
+  const role = new VaultRole('int', 'r', { key_type: 'any', allow_any_name: true, ...settings });
   expect(evaluateRole(role, [leaf(spec)], { ...LIMITS, namespace: 'team' }).findings).toMatchObject([
     {
       ...{ what: `The role r (mount int) ${what}.`, why },
@@ -212,6 +214,6 @@ it.each<[string, Record<string, unknown>, Partial<LeafSpec>, string[]]>([
 });
 
 it('a role for exactly one day is accepted', () => {
-  const role = new Role('int', 'r', { key_type: 'any', allow_any_name: true, max_ttl: 86_400 });
+  const role = new VaultRole('int', 'r', { key_type: 'any', allow_any_name: true, max_ttl: 86_400 });
   expect(evaluateRole(role, [leaf()], LIMITS).findings).toEqual([]);
 });

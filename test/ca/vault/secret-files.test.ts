@@ -3,9 +3,9 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } f
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WizardError } from '../../../src/base/errors.ts';
-import { type CredentialSources, findCredential } from '../../../src/ca/vault/credentials.ts';
-import type { Identity } from '../../../src/ca/vault/identity.ts';
-import type { Login } from '../../../src/ca/vault/prepare/types.ts';
+import { findCredential, type VaultCredentialSources } from '../../../src/ca/vault/credentials.ts';
+import type { VaultIdentity } from '../../../src/ca/vault/identity.ts';
+import type { PlannedLogin } from '../../../src/ca/vault/prepare/types.ts';
 import { listCredentialVariables, writeCredentials } from '../../../src/ca/vault/prepare/write-credentials.ts';
 import { readTrustedCas } from '../../../src/ca/vault/trusted-cas.ts';
 import { createFolder } from '../../create-folder.ts';
@@ -37,15 +37,15 @@ describe('the token of "vault login"', () => {
     ['is refused as a folder', folder, [REFUSED, 'It is a folder, not a file.', 'ls -l PATH']],
   ])('%s', async (_title, prepare, expected) => {
     prepare();
-    const sources = { environment: { HOME: home } } as Partial<CredentialSources> as CredentialSources;
-    expect(await findCredential({ auth: 'token' } as Identity, sources).catch(explain)).toEqual(expected);
+    const sources = { environment: { HOME: home } } as Partial<VaultCredentialSources> as VaultCredentialSources;
+    expect(await findCredential({ auth: 'token' } as VaultIdentity, sources).catch(explain)).toEqual(expected);
   });
 });
 
 describe('a file for new credentials', () => {
   const write = (...hosts: string[]) => {
     const logins = hosts.map((host) => ({
-      identity: { name: `etcd-${host}`, principals: [host] } as Login,
+      identity: { name: `etcd-${host}`, principals: [host] } as PlannedLogin,
       renewed: true,
     }));
     return writeCredentials({ path, comment: [], auth: 'userpass', logins }).catch(explain);
@@ -71,7 +71,10 @@ describe('a file for new credentials', () => {
 
   it('gets new secrets below its comment, keeps them, and marks those that are replaced', async () => {
     const add = async (...logins: [string, boolean][]) => {
-      const wanted = logins.map(([name, renewed]) => ({ identity: { name, principals: [name] } as Login, renewed }));
+      const wanted = logins.map(([name, renewed]) => ({
+        identity: { name, principals: [name] } as PlannedLogin,
+        renewed,
+      }));
       return Object.fromEntries(
         await writeCredentials({ path, comment: ['one', 'two'], auth: 'token', logins: wanted }),
       );

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { DoctorReport } from '../../../components/doctor-services.ts';
 import { listDoctorEntries } from '../../../src/commands/doctor/menu.ts';
-import type { MenuEntry } from '../../../src/frontends/plain/menu.ts';
+import type { PlainMenuEntry } from '../../../src/frontends/plain/menu.ts';
 import type { MenuTools } from '../../../src/runner/feature.ts';
 
 const EMPTY: DoctorReport = { title: 'lab', findings: [], summary: [], details: [], commands: [], matrices: [] };
@@ -44,7 +44,7 @@ async function open(reports: DoctorReport[], { typed = [] as string[], outcome =
   const entries = await listDoctorEntries(tools as unknown as MenuTools);
   /** @returns the labels of the menu that follows the last choice */
   const choose = async (...labels: string[]) => {
-    let offered: MenuEntry[] = entries;
+    let offered: PlainMenuEntry[] = entries;
     for (const label of labels) {
       const entry = offered.find((each) => each.label === label);
       await entry?.run?.();

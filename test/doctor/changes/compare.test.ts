@@ -1,12 +1,12 @@
 /** What differs between a host, or the members, as they are and as they were. */
 import { expect, it } from 'vitest';
 import { compareHost, compareMembers, type PresentHost } from '../../../src/doctor/changes/compare.ts';
-import type { HostRecord } from '../../../src/state/last-healthy.ts';
+import type { HealthyHost } from '../../../src/state/last-healthy.ts';
 
 const AT = 1_800_000_000_000;
 const MINUTE = 60_000;
 const FILE = { access: '640 root:etcd', sum: 'aa' };
-const HOST: HostRecord = {
+const HOST: HealthyHost = {
   at: AT,
   files: { '/a': FILE, '/key': { access: '600 root:root', changedAt: 5 } },
   unitFiles: ['/etc/systemd/system/etcd.service', '/a'],
@@ -22,7 +22,7 @@ const without = <T extends object>(all: T, key: keyof T): T => {
   return rest as T;
 };
 
-const compare = (now: Partial<HostRecord>, present: Partial<PresentHost> = {}, before = HOST): string[] =>
+const compare = (now: Partial<HealthyHost>, present: Partial<PresentHost> = {}, before = HOST): string[] =>
   compareHost('pi1', before, {
     record: { ...HOST, ...now },
     skewMs: 0,
@@ -33,9 +33,9 @@ const compare = (now: Partial<HostRecord>, present: Partial<PresentHost> = {}, b
     [host, what, at === undefined ? '' : `at ${at - AT}`, isReplayed ? 'replayed' : ''].filter(Boolean).join(' | '),
   );
 
-const files = (changes: HostRecord['files']) => ({ files: { ...HOST.files, ...changes } });
+const files = (changes: HealthyHost['files']) => ({ files: { ...HOST.files, ...changes } });
 
-it.each<[what: string, now: Partial<HostRecord>, expected: string[], present?: Partial<PresentHost>]>([
+it.each<[what: string, now: Partial<HealthyHost>, expected: string[], present?: Partial<PresentHost>]>([
   ['nothing', {}, []],
   ['a file’s content', files({ '/a': { ...FILE, sum: 'bb' } }), ['pi1 | /a was changed | replayed']],
   [

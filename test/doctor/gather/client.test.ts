@@ -3,7 +3,7 @@
 import { userInfo } from 'node:os';
 import { dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readClientFiles } from '../../../src/doctor/gather/client.ts';
+import { readLocalClientFiles } from '../../../src/doctor/gather/client.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { createWorkspace } from '../../pki/openssl.ts';
 
@@ -18,7 +18,7 @@ const files = {
 
 describe('readClientFiles', () => {
   it('takes paths from flags or ETCDCTL variables, and keeps the key out of the evidence', async () => {
-    const { evidence, credentials } = await readClientFiles(
+    const { evidence, credentials } = await readLocalClientFiles(
       { cacert: files.cacert },
       { ETCDCTL_CACERT: '/x', ETCDCTL_CERT: files.cert, ETCDCTL_KEY: files.key },
     );
@@ -40,7 +40,10 @@ describe('readClientFiles', () => {
   });
 
   it('accepts PEM text instead of a file', async () => {
-    const { evidence: told } = await readClientFiles({ cert: { pem: certificatePem, path: 'the bundle "root"' } }, {});
+    const { evidence: told } = await readLocalClientFiles(
+      { cert: { pem: certificatePem, path: 'the bundle "root"' } },
+      {},
+    );
     expect(told).toEqual({
       certificate: expect.objectContaining({ path: 'the bundle "root"', exists: true }),
       environment: {},
@@ -48,17 +51,20 @@ describe('readClientFiles', () => {
   });
 
   it('reports missing files, folders and devices', async () => {
-    const { evidence: told } = await readClientFiles({ cacert: '/nowhere/ca.pem', cert: '/tmp', key: '/dev/zero' }, {});
+    const { evidence: told } = await readLocalClientFiles(
+      { cacert: '/nowhere/ca.pem', cert: '/tmp', key: '/dev/zero' },
+      {},
+    );
     expect(told.ca).toMatchObject({ exists: false, certificates: [] });
     expect(told.ca).not.toHaveProperty('unreadable');
     expect(told.certificate).toMatchObject({ exists: true, unreadable: 'It is a folder, not a file.' });
     expect(told.key).toMatchObject({ exists: true, unreadable: 'It is no ordinary file.' });
-    const { credentials } = await readClientFiles({ cert: '/nowhere' }, {});
+    const { credentials } = await readLocalClientFiles({ cert: '/nowhere' }, {});
     expect(credentials).toEqual({ certPem: '', keyPem: '' });
   });
 
   it('reports variables that affect etcdctl, without their secrets', async () => {
-    const { evidence } = await readClientFiles(
+    const { evidence } = await readLocalClientFiles(
       {},
       {
         ETCDCTL_ENDPOINTS: 'https://10.0.0.1:2379',
@@ -88,7 +94,7 @@ describe('readClientFiles', () => {
 });
 
 it('dials with the CA of the variable and with a PEM text', async () => {
-  const { credentials } = await readClientFiles(
+  const { credentials } = await readLocalClientFiles(
     { cert: { pem: certificatePem, path: 'a' } },
     { ETCDCTL_CACERT: files.cacert },
   );
@@ -96,6 +102,6 @@ it('dials with the CA of the variable and with a PEM text', async () => {
 });
 
 it('only a folder is reported as one', async () => {
-  const { evidence } = await readClientFiles({ cacert: dirname(files.cacert), cert: `${files.cert}.gone` }, {});
+  const { evidence } = await readLocalClientFiles({ cacert: dirname(files.cacert), cert: `${files.cert}.gone` }, {});
   expect([evidence.ca?.damage, evidence.certificate?.damage]).toEqual(['it is a folder', undefined]);
 });

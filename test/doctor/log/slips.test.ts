@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { correctSlips, findPastedCase, restoreCase } from '../../../src/doctor/log/slips.ts';
+import { correctTypos, findPastedCase, restoreCase } from '../../../src/doctor/log/typos.ts';
 
-describe('correctSlips', () => {
+describe('correctTypos', () => {
   it.each([
     ['a letter too many', 'connection refuised.', 'connection refused.'],
     ['a missing letter', 'connection refsed.', 'connection refused.'],
     ['swapped letters', 'connection refsued.', 'connection refused.'],
     ['swapped first letters', 'avlid.', 'valid.'],
     ['a word that was cut off', 'connection refu', 'connection refused'],
-  ])('corrects %s', (_, typed, meant) => expect(correctSlips(typed)).toBe(meant));
+  ])('corrects %s', (_, typed, meant) => expect(correctTypos(typed)).toBe(meant));
 
   it.each([
     ['endings', 'certificates refuse.'],
@@ -17,7 +17,7 @@ describe('correctSlips', () => {
     ['the start of two words', 'no remo'],
     ['the end of a command', 'etcdctl member list'],
     ['a long text', 'refsued '.padEnd(401, '.')],
-  ])('leaves %s', (_, typed) => expect(correctSlips(typed)).toBe(typed));
+  ])('leaves %s', (_, typed) => expect(correctTypos(typed)).toBe(typed));
 });
 
 describe('the case of letters', () => {

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { pause } from '../../../src/base/parallel.ts';
 import { writeMeanwhile } from '../../../src/features/drill/writing-client.ts';
-import { firstOf, sampleLinks, waitForQuorum, withLinks } from '../../../src/health/wait.ts';
+import { askFirst, sampleLinks, waitForQuorum, withLinks } from '../../../src/health/wait.ts';
 import { TestCluster } from '../../health/cluster.ts';
 import { findEtcd } from '../../setup/etcd.ts';
 
@@ -16,7 +16,7 @@ describe.skipIf(binary === undefined)('a client that writes meanwhile', () => {
   const countKeys = () =>
     withLinks(target(), async (links) => {
       await sampleLinks(links);
-      return firstOf(links, ({ client }) => client.count('etcd-wizard/'));
+      return askFirst(links, ({ client }) => client.count('etcd-wizard/'));
     });
 
   beforeAll(async () => {
@@ -56,7 +56,7 @@ describe.skipIf(binary === undefined)('a client that writes meanwhile', () => {
   it('removes its keys also if the work fails, and those of a killed one', async () => {
     await withLinks(target(), async (links) => {
       await sampleLinks(links);
-      await firstOf(links, ({ client }) => client.put('etcd-wizard/drill/left/1', ''));
+      await askFirst(links, ({ client }) => client.put('etcd-wizard/drill/left/1', ''));
     });
     const failure = writeMeanwhile(target(), async () => {
       await pause(500);

@@ -29,7 +29,7 @@ export function formatEnvironment({
 }
 
 /** Title, reason and equivalent commands, without borders so that they can be copied. */
-export function formatStep({ step, state }: StepReport): string[] {
+export function formatPrepareStep({ step, state }: StepReport): string[] {
   switch (state?.state) {
     case 'done':
       return [t`= ${step.title}: exists already${state.seen === undefined ? '' : `, ${state.seen}`}`];

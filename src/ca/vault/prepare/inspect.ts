@@ -42,19 +42,19 @@ export async function inspectSteps(
     Object.keys(path.startsWith('auth/') ? auths : mounts).some((mount) =>
       path.replace(/^auth\//, '').startsWith(mount),
     );
-  const looked: InspectedStep[] = [];
+  const inspected: InspectedStep[] = [];
   for (const step of steps) {
     const found: Record<string, StepData[string]> = {};
     for (const [name, request] of Object.entries(step.look))
       if (isMounted(request.path)) found[name] = await readIfThere(session, request);
     const pem = getText(found.ca ?? {}, 'certificate') ?? '';
     const ca = pem === '' ? undefined : (await import('../../../pki/certificate.ts')).inspectCertificate(pem);
-    looked.push({ step, state: evaluateStep(step, found, ca, now), ca });
+    inspected.push({ step, state: evaluateStep(step, found, ca, now), ca });
   }
-  const intermediate = looked.find(({ step }) => step.kind === 'intermediate');
-  if (intermediate?.step.kind !== 'intermediate' || intermediate.state.state !== 'done') return looked;
+  const intermediate = inspected.find(({ step }) => step.kind === 'intermediate');
+  if (intermediate?.step.kind !== 'intermediate' || intermediate.state.state !== 'done') return inspected;
   const { root } = intermediate.step;
-  return looked.filter(({ step }) => !((step.kind === 'root' || step.kind === 'mount') && step.mount === root));
+  return inspected.filter(({ step }) => !((step.kind === 'root' || step.kind === 'mount') && step.mount === root));
 }
 
 /** Undefined for a missing object: Vault answers 404, and other statuses for some paths. */

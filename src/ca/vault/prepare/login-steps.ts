@@ -10,10 +10,10 @@ import { getAuthMount } from '../identity.ts';
 import { API_NAME, fillHost, fillMount, getSubject } from '../path.ts';
 import { createObjectParts, get, getVaultSettings, list, update, write } from './parts.ts';
 import { formatPolicy } from './policy.ts';
-import type { Login, PrepareStep } from './types.ts';
+import type { PlannedLogin, PrepareStep } from './types.ts';
 
 /** In the profile's order; hosts and clients that share a login share an entry. */
-export function listLogins(profile: Profile): Login[] {
+export function listLogins(profile: Profile): PlannedLogin[] {
   const { auth, username, roleId, roles, mount } = getVaultSettings(profile);
   const perHost = Object.values(roles).some((role) => role.includes('{host}'));
   const pattern =
@@ -44,7 +44,7 @@ export function listLogins(profile: Profile): Login[] {
   }));
 }
 
-export function createPolicyStep(profile: Profile, mount: string, identity: Login): PrepareStep {
+export function createPolicyStep(profile: Profile, mount: string, identity: PlannedLogin): PrepareStep {
   const hcl = formatPolicy(profile.name, mount, identity);
   const path = `sys/policies/acl/${identity.policy}`;
   const wanted = { policy: hcl };
@@ -60,7 +60,7 @@ export function createPolicyStep(profile: Profile, mount: string, identity: Logi
   };
 }
 
-export function createLoginSteps(profile: Profile, identities: readonly Login[]): PrepareStep[] {
+export function createLoginSteps(profile: Profile, identities: readonly PlannedLogin[]): PrepareStep[] {
   const vault = getVaultSettings(profile);
   const { auth } = vault;
   if (auth === 'token') return [];
@@ -90,7 +90,7 @@ export function createLoginSteps(profile: Profile, identities: readonly Login[])
 /** A token is needed only during a run. */
 const TOKEN = { token_ttl: '20m', token_max_ttl: '1h' };
 
-function createLoginStep(type: 'approle' | 'userpass', mount: string, identity: Login): PrepareStep {
+function createLoginStep(type: 'approle' | 'userpass', mount: string, identity: PlannedLogin): PrepareStep {
   const principals = formatList(identity.principals);
   if (type === 'userpass') {
     const path = `auth/${mount}/users/${identity.name}`;

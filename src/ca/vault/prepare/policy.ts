@@ -1,8 +1,8 @@
 /** Policies in Vault's HCL. Pure. */
-import type { Login, Right } from './types.ts';
+import type { PlannedLogin, Right } from './types.ts';
 
 /** Lets a login sign with its roles, and read them and the CA. */
-export function formatPolicy(cluster: string, mount: string, { principals, roles }: Login): string {
+export function formatPolicy(cluster: string, mount: string, { principals, roles }: PlannedLogin): string {
   const lines = [`# etcd cluster ${cluster}: certificates of ${principals.join(', ')}.`];
   for (const role of roles) {
     const name = role.slice(mount.length + 1);

@@ -15,7 +15,7 @@ export interface Right {
 }
 
 /** A login for one host or client, or one for all of them. */
-export interface Login {
+export interface PlannedLogin {
   /** Name of the user, or of the AppRole and its role id; for tokens the name of the policy. */
   name: string;
   /** Names of the members and clients that use it. */
@@ -58,7 +58,7 @@ export type PrepareStep = Base &
         kind: 'identity';
         type: 'approle' | 'userpass';
         path: string;
-        identity: Login;
+        identity: PlannedLogin;
         wanted: Readonly<Record<string, unknown>>;
       }
   );

@@ -12,7 +12,7 @@ import { isOpenToOthers } from '../../../base/system.ts';
 import { writeAtomic } from '../../../state/files.ts';
 import { parseCredentials } from '../credentials-file.ts';
 import { type Auth, getVariable } from '../identity.ts';
-import type { Login } from './types.ts';
+import type { PlannedLogin } from './types.ts';
 
 export interface CredentialsFile {
   /** Absolute. */
@@ -21,13 +21,13 @@ export interface CredentialsFile {
   comment: string[];
   auth: Auth;
   /** Logins that get a secret; `renewed`: a new one, even if the file has one. */
-  logins: { identity: Login; renewed: boolean }[];
+  logins: { identity: PlannedLogin; renewed: boolean }[];
 }
 
 /** Marks a replaced secret. It is kept because Vault still has it if the run is interrupted now. */
 const REPLACED = '# replaced: ';
 
-export const getLoginVariable = (auth: Auth, { shared, principals }: Login): string =>
+export const getLoginVariable = (auth: Auth, { shared, principals }: PlannedLogin): string =>
   getVariable(auth, shared ? undefined : principals[0]);
 
 /**

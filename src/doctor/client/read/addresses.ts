@@ -1,7 +1,7 @@
 /** The addresses in a setting, and changes to them that leave the rest of its text alone. */
 import { type Field, type Scheme, type Source, type Splice, slice, type Value } from './source.ts';
 
-export interface Address {
+export interface ConfiguredAddress {
   field: Field;
   value: Value;
   /** As written. */
@@ -19,7 +19,7 @@ export type AddressChange = { scheme?: Scheme | '' | undefined; host?: string | 
 const ADDRESS = /^(?:(https?):\/\/|(?!\w+:\/\/))(.*@)?(\[[\da-f:.]+\]|\w[\w.-]*)(?::(\d{1,5}))?(?:[/?].*)?$/i;
 const MAX_ADDRESSES = 100;
 
-export function listAddresses(field: Field): Address[] {
+export function listAddresses(field: Field): ConfiguredAddress[] {
   return field.values.slice(0, MAX_ADDRESSES).flatMap((value) => {
     // A password may contain commas, and a list may be in brackets.
     const list = value.text.slice(0, 9999).replace(/^\[(?![\da-f:.]+\])(.*)\]$/i, '$1');
@@ -45,7 +45,7 @@ const formatScheme = (scheme: string | undefined): string => (scheme ? `${scheme
 const formatHost = (host: string, port: number | undefined): string =>
   bracket(host) + (port === undefined ? '' : `:${port}`);
 
-export function formatAddress(address: Address, change: AddressChange = {}): string {
+export function formatAddress(address: ConfiguredAddress, change: AddressChange = {}): string {
   return (
     formatScheme(change.scheme ?? address.scheme) + formatHost(change.host ?? address.host, change.port ?? address.port)
   );
@@ -54,8 +54,8 @@ export function formatAddress(address: Address, change: AddressChange = {}): str
 /** @param addresses all addresses of one value */
 export function changeAddresses(
   source: Source,
-  addresses: Address[],
-  changeOf: (address: Address) => AddressChange,
+  addresses: ConfiguredAddress[],
+  changeOf: (address: ConfiguredAddress) => AddressChange,
 ): Splice[] | undefined {
   const [first] = addresses;
   if (first === undefined || addresses.every((each) => formatAddress(each, changeOf(each)) === formatAddress(each)))

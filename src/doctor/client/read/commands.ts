@@ -4,8 +4,9 @@ import { t } from '../../../base/language.ts';
 import { quote, quoteUnitWord } from '../../../base/quote.ts';
 import { ETCD_SERVER } from './guess.ts';
 import { readCommands } from './manifests.ts';
-import { type Command, readAssignments, splitAssignment, type Word } from './shell.ts';
+import { readAssignments, type ShellCommand, splitAssignment, type Word } from './shell.ts';
 import {
+  type ClientMount,
   type Field,
   type Format,
   findField,
@@ -14,9 +15,8 @@ import {
   getLineSpan,
   isPlainWord,
   MAX_CONNECTIONS,
-  type Mount,
-  type Pair,
   type Section,
+  type SettingPair,
   type Source,
   type Splice,
   slice,
@@ -45,7 +45,7 @@ function readEnvironment({ environment = {} }: Source, prefix: string): Field[] 
   );
 }
 
-function readVolumes(source: Source, words: Word[]): Mount[] {
+function readVolumes(source: Source, words: Word[]): ClientMount[] {
   return readFlags(source, words, /^$/).flatMap(({ key, values }) => {
     const [host = '', inside] = values[0]?.text.split(':') ?? [];
     return /^(?:-v|--volume)$/.test(key) && inside ? { inside, host: host.startsWith('/') ? host : undefined } : [];
@@ -62,7 +62,7 @@ interface Program {
   refine?(section: Section, words: Word[], source: Source): Section | undefined;
 }
 
-function toSection(source: Source, command: Command, program: Program): Section | undefined {
+function toSection(source: Source, command: ShellCommand, program: Program): Section | undefined {
   const index = command.words.findLastIndex(({ text }) => program.word.test(text));
   const anchor = command.words[index];
   if (anchor === undefined) return undefined;
@@ -76,7 +76,7 @@ function toSection(source: Source, command: Command, program: Program): Section 
       ? []
       : [...(isFlag || command.container ? [] : readEnvironment(source, program.prefix)), ...command.variables];
   // Flags are often spread over several variables.
-  const isFragment = ({ words }: Command) => isFlag && words[0]?.text.startsWith('--') && !words[0].isItem;
+  const isFragment = ({ words }: ShellCommand) => isFlag && words[0]?.text.startsWith('--') && !words[0].isItem;
   const siblings = isFragment(command) ? readCommands(source).commands.filter(isFragment).slice(0, 50) : [];
   const unknown = words.find(
     ({ text }, at) =>
@@ -129,10 +129,10 @@ export const commandLines =
   };
 
 /** New variables go beside an existing one, in its style. */
-function addVariables(source: Source, beside: Field, settings: Pair[]): Splice[] {
+function addVariables(source: Source, beside: Field, settings: SettingPair[]): Splice[] {
   const line = getLineSpan(source, beside.end);
   const lead = getLead(source, beside.start);
-  const write = ([key, value]: Pair) =>
+  const write = ([key, value]: SettingPair) =>
     /^(?:Environment=|\s*- )/.test(lead) ? quoteUnitWord(`${key}=${value}`) : `${key}=${quote(value)}`;
   const prefix = /^\s*(?:export |ENV |Environment=|- )?/.exec(lead)?.[0] ?? '';
   if (/^\s*(?:#.*)?$/.test(slice(source, { start: beside.end, end: line.end })) && (prefix === lead || prefix.trim()))

@@ -3,8 +3,8 @@
 import { t } from '../../../base/language.ts';
 import { FILE_ROLES } from '../evidence.ts';
 import type { ClientConfig, ClientFile, ClientProgram, ClientSetting } from '../types.ts';
-import { type Address, changeAddresses, formatAddress, listAddresses } from './addresses.ts';
-import { type Connection, chooseKey, followMounts, join, planChange, setValues } from './edit.ts';
+import { type ConfiguredAddress, changeAddresses, formatAddress, listAddresses } from './addresses.ts';
+import { type ConnectionSettings, chooseKey, followMounts, join, planChange, setValues } from './edit.ts';
 import { guessRole } from './roles.ts';
 import {
   type Field,
@@ -46,7 +46,7 @@ function findAddresses(
   source: Source,
   section: Section,
   { settings, defaultEndpoint }: Rules,
-): { addresses: Address[]; assumptions: string[] } {
+): { addresses: ConfiguredAddress[]; assumptions: string[] } {
   const keys = [...(settings.urls ?? []), ...(settings.hosts ?? [])];
   const found = findField(section, keys);
   if (found !== undefined) {
@@ -90,7 +90,7 @@ function readFiles(
 }
 
 /** Settings that look like one that is missing, and URLs where only hosts are allowed. */
-function listIgnored(connection: Connection): ClientConfig['ignored'] {
+function listIgnored(connection: ConnectionSettings): ClientConfig['ignored'] {
   const { source, section, rules, targets } = connection;
   const known = new Set(Object.values(rules.settings).flat());
   const ignored: ClientConfig['ignored'] = [];
@@ -157,7 +157,7 @@ function listIgnored(connection: Connection): ClientConfig['ignored'] {
 const ETCD_PORT = /:(?:[1-3]?23(?:79|8[01])|4001)$/;
 
 /** Proxies, Prometheus and curl also talk to other servers. */
-function selectEtcd(targets: Connection['targets'], label = ''): Connection['targets'] {
+function selectEtcd(targets: ConnectionSettings['targets'], label = ''): ConnectionSettings['targets'] {
   const byPort = targets.filter(({ endpoint }) => ETCD_PORT.test(endpoint.url));
   if (byPort.length > 0) return byPort;
   // Exporters often run on etcd's hosts, in a job that is named after them.
@@ -166,7 +166,7 @@ function selectEtcd(targets: Connection['targets'], label = ''): Connection['tar
 
 export interface Candidate {
   config: ClientConfig;
-  connection: Connection;
+  connection: ConnectionSettings;
   /** False if neither port nor name points to etcd. */
   isEtcd: boolean;
 }
@@ -177,7 +177,7 @@ export function readConnection(source: Source, program: ClientProgram, row: Rule
   const files = readFiles(source, section, rules);
   const has = (role: (typeof FILE_ROLES)[number]) =>
     role in files || files.unread?.some((each) => each.role === role) === true;
-  const getScheme: Connection['getScheme'] = (scheme, added = {}) => {
+  const getScheme: ConnectionSettings['getScheme'] = (scheme, added = {}) => {
     const hasTlsSettings =
       FILE_ROLES.some((role) => has(role) || added[role]) || isFalse(findText(section, settings.plain));
     return (rules.usesTls?.({ scheme, hasCa: has('ca') || added.ca !== undefined, hasTlsSettings }) ??

@@ -10,9 +10,9 @@ import {
   type Value,
 } from './source.ts';
 
-export interface Directive extends Field {
-  parent?: Directive | undefined;
-  children: Directive[];
+export interface ConfigDirective extends Field {
+  parent?: ConfigDirective | undefined;
+  children: ConfigDirective[];
   /** The offset of its opening brace. */
   open?: number;
 }
@@ -25,11 +25,11 @@ const MAX_DEPTH = 20;
 export const writeWord = (text: string): string => (isPlainWord(text) ? text : JSON.stringify(text));
 
 /** All directives in the order of the text. A line break ends one, which keeps foreign lines out of it. */
-export const readDirectives = parseOnce((source): Directive[] => {
-  const all: Directive[] = [];
-  const root: Directive = { key: '', name: '', start: 0, end: 0, values: [], children: [] };
+export const readDirectives = parseOnce((source): ConfigDirective[] => {
+  const all: ConfigDirective[] = [];
+  const root: ConfigDirective = { key: '', name: '', start: 0, end: 0, values: [], children: [] };
   const blocks = [root];
-  let current: Directive | undefined;
+  let current: ConfigDirective | undefined;
   for (const { 0: token, index: start } of source.text.matchAll(TOKEN)) {
     const parent = blocks.at(-1) ?? root;
     const last = parent.children.at(-1);
@@ -57,7 +57,7 @@ export const readDirectives = parseOnce((source): Directive[] => {
 export const getArguments = (directive: Field | undefined): string[] => directive?.values.map(({ text }) => text) ?? [];
 
 /** Adds directives after `beside`: on lines of their own, or in its line if the block closes there. */
-export function addDirectives(source: Source, beside: Directive, rows: string[]): Splice[] {
+export function addDirectives(source: Source, beside: ConfigDirective, rows: string[]): Splice[] {
   const rest = source.text.slice(beside.end, getLineSpan(source, beside.end).end).replace(/#.*/, '');
   if (!rest.includes('}'))
     return [{ after: beside.end, text: rows.map((row) => getIndent(source, beside.start) + row).join('\n') }];

@@ -5,31 +5,41 @@ import { groupBy } from '../../../base/group.ts';
 import { unique } from '../../../base/unique.ts';
 import { type ClientFileRole, FILE_ROLES } from '../evidence.ts';
 import type { ClientChange, ClientEndpoint, ClientLimits } from '../types.ts';
-import { type Address, type AddressChange, changeAddresses, formatAddress, replaceValue } from './addresses.ts';
 import {
+  type AddressChange,
+  type ConfiguredAddress,
+  changeAddresses,
+  formatAddress,
+  replaceValue,
+} from './addresses.ts';
+import {
+  type ClientMount,
   findField,
   isInline,
-  type Mount,
-  type Pair,
   type Rules,
   type Scheme,
   type Section,
+  type SettingPair,
   type Source,
   type Splice,
 } from './source.ts';
 
-export interface Connection {
+export interface ConnectionSettings {
   source: Source;
   section: Section;
   rules: Rules;
   limits: ClientLimits;
-  targets: { address: Address; endpoint: ClientEndpoint }[];
+  targets: { address: ConfiguredAddress; endpoint: ClientEndpoint }[];
   /** The scheme that the program would use, given the one that is written and further files. */
   getScheme(written: Scheme | undefined, added?: ClientChange): Scheme;
 }
 
 /** Maps a path through the most specific mount. */
-export function followMounts(mounts: readonly Mount[], path: string, from: keyof Mount): string | undefined {
+export function followMounts(
+  mounts: readonly ClientMount[],
+  path: string,
+  from: keyof ClientMount,
+): string | undefined {
   const contains = (folder: string | undefined) => folder && `${path}/`.startsWith(posix.join(folder, '/'));
   const [mount] = mounts
     .filter((each) => contains(each[from]))
@@ -47,11 +57,11 @@ export const chooseKey = ({ style }: Section, keys: readonly string[] = []): str
 type Values = [role: keyof Rules['settings'], value: string][];
 
 export function setValues(
-  { source, section, rules }: Pick<Connection, 'source' | 'section' | 'rules'>,
+  { source, section, rules }: Pick<ConnectionSettings, 'source' | 'section' | 'rules'>,
   values: Values,
 ): Splice[] | undefined {
   const splices: Splice[] = [];
-  const [added, rewritten]: [Pair[], Pair[]] = [[], []];
+  const [added, rewritten]: [SettingPair[], SettingPair[]] = [[], []];
   for (const [role, text] of values) {
     const keys = rules.settings[role];
     const key = chooseKey(section, keys);
@@ -78,7 +88,7 @@ export const join = (parts: (Splice[] | undefined)[]): Splice[] | undefined =>
 
 /** The paths as the program sees them, and the mounts that its container needs for them. */
 function placeFiles(
-  { section, rules, limits }: Connection,
+  { section, rules, limits }: ConnectionSettings,
   change: ClientChange,
 ): { values: Values; mounts: Splice[] } | undefined {
   const { container } = section;
@@ -100,14 +110,14 @@ function placeFiles(
 }
 
 /** @returns undefined if the program has no setting for a part of the change */
-export function planChange(connection: Connection, change: ClientChange): Splice[] | undefined {
+export function planChange(connection: ConnectionSettings, change: ClientChange): Splice[] | undefined {
   const { source, section, rules, targets } = connection;
   const files = placeFiles(connection, change);
   if (files === undefined) return undefined;
   const { values } = files;
   const { scheme, serverName, endpoint: moved } = change;
   if (serverName !== undefined) values.push(['serverName', serverName]);
-  const changes = new Map<Address, AddressChange>();
+  const changes = new Map<ConfiguredAddress, AddressChange>();
   for (const { address, endpoint } of targets) {
     const isMoved = moved?.of.url === endpoint.url;
     const own: AddressChange = isMoved ? { host: moved.host, port: moved.port } : {};
@@ -124,7 +134,7 @@ export function planChange(connection: Connection, change: ClientChange): Splice
     }
     changes.set(address, own);
   }
-  const changeOf = (address: Address) => changes.get(address) ?? {};
+  const changeOf = (address: ConfiguredAddress) => changes.get(address) ?? {};
   const addresses = [...groupBy(changes.keys(), ({ value }) => value).values()].map((group) => {
     const [first] = group;
     if (first === undefined || section.fields.includes(first.field)) return changeAddresses(source, group, changeOf);

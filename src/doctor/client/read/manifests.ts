@@ -1,13 +1,13 @@
 /** Commands in pods and Compose files, beside those in shell text. */
-import { type Command, readShell } from './shell.ts';
-import { type Field, getLead, getLine, type Mount, parseOnce, type Section, type Source } from './source.ts';
+import { readShell, type ShellCommand } from './shell.ts';
+import { type ClientMount, type Field, getLead, getLine, parseOnce, type Section, type Source } from './source.ts';
 import { addYaml, getChild, getText, readYaml, writeYaml, type YamlNode } from './yaml.ts';
 
 function readContainer(source: Source, spec: YamlNode, container: YamlNode): Section['container'] {
   const volumes = new Map(
     getChild(spec, 'volumes')?.children.map((each) => [getText(each, 'name'), getText(each, 'hostPath.path')]),
   );
-  const mounts = (getChild(container, 'volumeMounts')?.children ?? []).map((each): Mount => {
+  const mounts = (getChild(container, 'volumeMounts')?.children ?? []).map((each): ClientMount => {
     const host = volumes.get(getText(each, 'name'));
     return {
       inside: getText(each, 'mountPath') ?? '',
@@ -38,8 +38,8 @@ function listContainers(source: Source, nodes: YamlNode[]) {
     });
 }
 
-function toCommand(source: Source, lists: YamlNode[]): Command {
-  const insert: Command['insert'] = (added, anchor) => {
+function toCommand(source: Source, lists: YamlNode[]): ShellCommand {
+  const insert: ShellCommand['insert'] = (added, anchor) => {
     const lead = getLead(source, anchor.start);
     if (/^\s*- +$/.test(lead))
       return [{ after: anchor.end - 1, text: added.map((word) => lead + writeYaml(word)).join('\n') }];
@@ -75,7 +75,7 @@ export const readCommands = parseOnce((source) => {
     ),
   );
   const typed = commands.filter(({ words }) => !taken.has(getLine(source, words[0]?.start ?? 0)));
-  const place = (command: Command): Command => {
+  const place = (command: ShellCommand): ShellCommand => {
     const at = command.words[0]?.start ?? -1;
     const around = containers.find(({ node }) => node.start <= at && at < node.end);
     return around

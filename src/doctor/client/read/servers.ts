@@ -1,16 +1,16 @@
 /** Finds the etcd connections in the directives of CoreDNS, nginx and HAProxy. */
 import { groupBy } from '../../../base/group.ts';
 import { t } from '../../../base/language.ts';
-import { addDirectives, type Directive, getArguments, readDirectives, writeWord } from './directives.ts';
+import { addDirectives, type ConfigDirective, getArguments, readDirectives, writeWord } from './directives.ts';
 import {
   type Field,
   type Format,
   findField,
   findText,
   getIndent,
-  type Pair,
   type Rules,
   type Section,
+  type SettingPair,
   type Source,
   type Splice,
   type Value,
@@ -37,8 +37,11 @@ export const corefile: Format = (source) =>
         ? addDirectives(source, last, rows)
         : [{ after: block.start, text: `${getIndent(source, block.start)}    ${rows[0]}` }];
     };
-    const write = (settings: Pair[]) => {
-      const values = new Map([...files.map(({ key, values }): Pair => [key, values[0]?.text ?? '']), ...settings]);
+    const write = (settings: SettingPair[]) => {
+      const values = new Map([
+        ...files.map(({ key, values }): SettingPair => [key, values[0]?.text ?? '']),
+        ...settings,
+      ]);
       if (values.has('CERT') !== values.has('KEY')) return undefined;
       const text = ['tls', ...(TLS_ARGUMENTS[values.size] ?? []).map((key) => writeWord(values.get(key) ?? ''))].join(
         ' ',
@@ -80,15 +83,15 @@ const toSchemeField = (
 
 function readNginxPass(
   source: Source,
-  pass: Directive,
-  upstreams: Map<string | undefined, Directive>,
-  settingsOf: (block: Directive) => Directive[],
+  pass: ConfigDirective,
+  upstreams: Map<string | undefined, ConfigDirective>,
+  settingsOf: (block: ConfigDirective) => ConfigDirective[],
 ): Section | [] {
   const [target] = pass.values;
   const [, prefix = '', address = '', uri] = /^(\w+:\/\/)?([^/$]*)(\/[^$]*)?/.exec(target?.text ?? '') ?? [];
   if (target === undefined || pass.parent === undefined) return [];
-  const blocks: Directive[] = [];
-  for (let block: Directive | undefined = pass.parent; block; block = block.parent) blocks.unshift(block);
+  const blocks: ConfigDirective[] = [];
+  for (let block: ConfigDirective | undefined = pass.parent; block; block = block.parent) blocks.unshift(block);
   const isGrpc = pass.key === 'grpc_pass';
   const isStream = !isGrpc && prefix === '';
   const inherited = blocks
@@ -123,7 +126,7 @@ function readNginxPass(
   );
   const path = uri !== undefined && uri !== '/' ? uri : (getArguments(pass.parent).at(-1) ?? '');
   const endsTls = inherited.some((each) => each.key === 'listen' && getArguments(each).includes('ssl'));
-  const toRow = ([key, value]: Pair) =>
+  const toRow = ([key, value]: SettingPair) =>
     key === 'scheme'
       ? `proxy_ssl ${value === 'https' ? 'on' : 'off'};`
       : `${isGrpc ? key.replace('proxy_', 'grpc_') : key} ${writeWord(value)};`;
@@ -163,7 +166,7 @@ export const nginxConfig: Format = (source) => {
 const HAPROXY_SECTION = /^(?:global|defaults|frontend|backend|listen|resolvers|peers|userlist|ring|mailers)$/;
 
 /** The options of a `server` or `default-server` line as fields. */
-function readServerOptions(line: Directive, bases: Record<string, string | undefined>): Field[] {
+function readServerOptions(line: ConfigDirective, bases: Record<string, string | undefined>): Field[] {
   return line.values.flatMap((word, index): Field | [] => {
     const key = word.text;
     const next = line.values[index + 1];
@@ -189,9 +192,9 @@ function readServerOptions(line: Directive, bases: Record<string, string | undef
 }
 
 function readHaproxyServer(
-  server: Directive,
+  server: ConfigDirective,
   options: Field[],
-  proxy: { lines: Directive[]; endsTls: boolean },
+  proxy: { lines: ConfigDirective[]; endsTls: boolean },
 ): Section | [] {
   const address = server.values[1];
   // nginx has `server` lines, too, but without a name.
@@ -214,7 +217,7 @@ function readHaproxyServer(
     : undefined;
   const isGrpc = path === undefined && /^h2$/.test(findText(section, ['proto', 'alpn']) ?? '');
   const rules: Partial<Rules> = isGrpc ? { api: 'grpc' } : path && !path.startsWith('/v3') ? { path } : {};
-  const toWords = ([key, value]: Pair) =>
+  const toWords = ([key, value]: SettingPair) =>
     key === 'scheme' ? (value === 'https' ? 'ssl' : 'no-ssl') : `${key} ${writeWord(value).replaceAll('$', '\\$')}`;
   return {
     start: server.start,
@@ -236,21 +239,21 @@ export const haproxyConfig: Format = (source) => {
   const all = /^[ \t]*server[ \t]+\S+[ \t]+\S/m.test(source.text)
     ? readDirectives(source).filter(({ parent }) => !parent?.parent)
     : [];
-  const proxies: { head?: Directive; lines: Directive[] }[] = [{ lines: [] }];
+  const proxies: { head?: ConfigDirective; lines: ConfigDirective[] }[] = [{ lines: [] }];
   for (const line of all)
     if (HAPROXY_SECTION.test(line.key)) proxies.push({ head: line, lines: [] });
     else proxies.at(-1)?.lines.push(line);
   const global = (key: string) => findText({ fields: all }, [key]);
   const bases = { 'ca-file': global('ca-base'), crt: global('crt-base') };
   const verifies = global('ssl-server-verify') !== 'none';
-  const bindsTls = (lines: Directive[]) =>
+  const bindsTls = (lines: ConfigDirective[]) =>
     lines.some((line) => line.key === 'bind' && getArguments(line).includes('ssl'));
   const behindTls = new Set(
     proxies
       .flatMap(({ lines }) => (bindsTls(lines) ? lines.filter(({ key }) => key.endsWith('_backend')) : []))
       .map((line) => getArguments(line)[0]),
   );
-  let defaults: Directive[] = [];
+  let defaults: ConfigDirective[] = [];
   return proxies.flatMap(({ head, lines: own }) => {
     if (head?.key === 'defaults') defaults = own.slice(0, 200);
     if (head !== undefined && !/^(?:backend|listen)$/.test(head.key)) return [];

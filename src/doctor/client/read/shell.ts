@@ -6,9 +6,9 @@ import {
   getLineSpan,
   type Section,
   type Source,
-  type Span,
   type Splice,
   slice,
+  type TextRange,
   type Value,
 } from './source.ts';
 
@@ -17,7 +17,7 @@ export interface Word extends Value {
   isItem?: boolean;
 }
 
-export interface Command {
+export interface ShellCommand {
   words: Word[];
   /** Set by earlier lines, or by the container. */
   variables: Field[];
@@ -50,8 +50,8 @@ const MAX_VARIABLES = 200;
 const MAX_WORDS = 1000;
 
 /** The words of each command. A line that starts with a flag continues the command above it. */
-function splitCommands(source: Source, { start, end }: Span): Span[][] {
-  const commands: Span[][] = [];
+function splitCommands(source: Source, { start, end }: TextRange): TextRange[][] {
+  const commands: TextRange[][] = [];
   let separator = ';';
   for (const { 0: token, index } of source.text.slice(start, end).matchAll(TOKEN)) {
     // "# etcdctl" is a root prompt in pasted text, and a comment further down in a file.
@@ -115,16 +115,16 @@ function quoteWithin(opening: string, text: string): string {
   return `"${text.replace(/["$`\\]/g, '\\$&').replaceAll("'", "'\\''")}"`;
 }
 
-export function readShell(source: Source): { commands: Command[]; variables: Field[] } {
+export function readShell(source: Source): { commands: ShellCommand[]; variables: Field[] } {
   const isUnit = /^(?:\[Service\]|ExecStart=)/m.test(source.text);
   const environment = new Map(Object.entries((!isUnit && source.environment) || {}));
-  const commands: Command[] = [];
+  const commands: ShellCommand[] = [];
   /** Variables that hold several words. */
   const lists = new Map<string, Word[]>();
   let variables: Field[] = [];
   let sourced: Field | undefined;
   const lookUp = (name: string) => variables.find(({ key }) => key === name)?.values[0]?.text ?? environment.get(name);
-  const expand = (span: Span, write: Value['write']): Word | Word[] => {
+  const expand = (span: TextRange, write: Value['write']): Word | Word[] => {
     const raw = slice(source, span).replace(/^(\w+=)?~(?=\/)/, '$1$HOME');
     if (WINDOWS_PATH.test(raw)) return { ...span, text: raw.replaceAll('"', ''), write };
     const text = /["'\\$]/.test(raw) ? splitShellWords(raw, lookUp).join(' ').slice(0, 9999) : raw;
@@ -139,7 +139,7 @@ export function readShell(source: Source): { commands: Command[]; variables: Fie
     const name = ASSIGNMENT.exec(opening)?.[1];
     if (name !== undefined && !opening.includes('$')) lists.set(name, words.slice(0, 200));
   };
-  const visit = (spans: Span[], write: Value['write'], outer?: Word[]): Word[] => {
+  const visit = (spans: TextRange[], write: Value['write'], outer?: Word[]): Word[] => {
     const words = spans
       .slice(0, MAX_WORDS)
       .flatMap((span) => expand(span, write))
@@ -163,7 +163,7 @@ export function readShell(source: Source): { commands: Command[]; variables: Fie
     return words;
   };
   // In a unit, variables apply regardless of their position.
-  const rank = ([first]: Span[]) => Number(!isUnit || !source.text.startsWith('Environment', first?.start));
+  const rank = ([first]: TextRange[]) => Number(!isUnit || !source.text.startsWith('Environment', first?.start));
   for (const spans of splitCommands(source, { start: 0, end: source.text.length }).sort((a, b) => rank(a) - rank(b))) {
     if (spans[0]) spans[0].start += /^(?:Environment=|Exec\w+=[-@+!]*)/.exec(slice(source, spans[0]))?.[0].length ?? 0;
     visit(spans, isUnit ? quoteUnitWord : quote);

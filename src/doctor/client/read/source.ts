@@ -21,19 +21,19 @@ export interface Source extends ReadOptions {
 }
 
 /** Offsets in the text; -1 for what comes from the environment. */
-export interface Span {
+export interface TextRange {
   start: number;
   end: number;
 }
 
-export interface Value extends Span {
+export interface Value extends TextRange {
   /** Unquoted, with variables expanded. */
   text: string;
   /** Quotes another value for this place. */
   write(text: string): string;
 }
 
-export interface Field extends Span {
+export interface Field extends TextRange {
   /** As the table names it: "--cacert", "etcd3.cacert". */
   key: string;
   /** As the text names it: "cacert". */
@@ -42,8 +42,8 @@ export interface Field extends Span {
 }
 
 /** Replaces a span, or adds a line after the one that contains `after`. `context` is the part that the user is shown. */
-export type Splice = (Span & { text: string; context?: Span }) | { after: number; text: string };
-export type Pair = [key: string, value: string];
+export type Splice = (TextRange & { text: string; context?: TextRange }) | { after: number; text: string };
+export type SettingPair = [key: string, value: string];
 
 export type Scheme = 'http' | 'https';
 
@@ -90,7 +90,7 @@ export interface Rules {
   misplaced?: RegExp;
 }
 
-export interface Mount {
+export interface ClientMount {
   inside: string;
   /** Absent for a volume that is not a folder of the host. */
   host?: string | undefined;
@@ -103,13 +103,13 @@ export interface Section {
   /** Of two fields with the same key, the later one wins. Addresses add up. */
   fields: Field[];
   /** @returns undefined if the settings cannot be added */
-  add(settings: Pair[]): Splice[] | undefined;
+  add(settings: SettingPair[]): Splice[] | undefined;
   /** For settings that are written together, such as positional arguments. Takes the place of `add`. */
-  rewrite?: { keys: string[]; write(settings: Pair[]): Splice[] | undefined };
+  rewrite?: { keys: string[]; write(settings: SettingPair[]): Splice[] | undefined };
   /** Where this connection differs from its row. */
   rules?: Partial<Rules>;
   /** Present if the program runs in a container. */
-  container?: { mounts: Mount[]; mount?(folders: string[]): Splice[] | undefined } | undefined;
+  container?: { mounts: ClientMount[]; mount?(folders: string[]): Splice[] | undefined } | undefined;
   /** The name of the job or backend. */
   label?: string;
   /** Sections of one group become one connection if their TLS settings are the same. */
@@ -153,12 +153,12 @@ export function getLine({ lineStarts }: Source, offset: number): number {
   return low;
 }
 
-export function getLineSpan(source: Source, offset: number): Span {
+export function getLineSpan(source: Source, offset: number): TextRange {
   const line = getLine(source, offset);
   return { start: source.lineStarts[line - 1] ?? 0, end: (source.lineStarts[line] ?? source.text.length + 1) - 1 };
 }
 
-export const slice = ({ text }: Source, { start, end }: Span): string => (start < 0 ? '' : text.slice(start, end));
+export const slice = ({ text }: Source, { start, end }: TextRange): string => (start < 0 ? '' : text.slice(start, end));
 
 /** The text between the start of the line and the offset. */
 export const getLead = (source: Source, offset: number): string =>
@@ -189,7 +189,7 @@ const AFTER_VALUE = /^["']?[;\\ \r]{0,9}$/;
 export function toEdits(source: Source, splices: readonly Splice[]): Edit[] {
   const distinct = uniqueBy(splices, (splice) => JSON.stringify(splice));
   const inline = distinct.filter((splice) => 'start' in splice).sort((a, b) => a.start - b.start || a.end - b.end);
-  const groups: (Span & { splices: typeof inline })[] = [];
+  const groups: (TextRange & { splices: typeof inline })[] = [];
   for (const splice of inline) {
     const { start, end } = splice.context ?? splice;
     const last = groups.at(-1);

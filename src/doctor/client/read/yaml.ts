@@ -7,12 +7,12 @@ import {
   getLead,
   isPlainWord,
   MAX_CONNECTIONS,
-  type Pair,
   parseOnce,
   type Section,
+  type SettingPair,
   type Source,
-  type Span,
   type Splice,
+  type TextRange,
   type Value,
 } from './source.ts';
 
@@ -34,7 +34,7 @@ const parse = (text: string) =>
   isNestedTooDeeply(text) ? [] : [...parseAllDocuments(text, { uniqueKeys: false, prettyErrors: false })];
 
 /** Each entry is a line that looks like YAML, with the lines below it. */
-function listEntries({ text, lineStarts }: Source): (Span & { indent: number; kind: string })[] {
+function listEntries({ text, lineStarts }: Source): (TextRange & { indent: number; kind: string })[] {
   const entries: ReturnType<typeof listEntries> = [];
   let open: (typeof entries)[number] | undefined;
   for (const [index, start] of lineStarts.entries()) {
@@ -194,7 +194,7 @@ export function addYaml(source: Source, node: YamlNode, data: object): Splice[] 
   return last && [...splices, { after: last.end - 1, text: toBlock(rest, getColumn(source, node.at)) }];
 }
 
-function nest(settings: Pair[]): object {
+function nest(settings: SettingPair[]): object {
   const root: Record<string, unknown> = {};
   for (const [path, value] of settings) {
     const keys = path.split('.');

@@ -5,7 +5,7 @@ import { cleanLine } from '../../../base/clean.ts';
 import { getErrorCode, WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { parseAddress, TIMEOUTS } from '../../../etcd-client/connect.ts';
-import { EndpointError, tcpFailure } from '../../../etcd-client/failure.ts';
+import { createTcpError, EndpointError } from '../../../etcd-client/failure.ts';
 import { exchange, startSession } from '../../../etcd-client/grpc-request.ts';
 import { encodeMessage } from '../../../etcd-client/protobuf.ts';
 import { stripBrackets } from '../../../pki/hostname.ts';
@@ -75,7 +75,7 @@ async function inspectEndpoint(host: ClientHost, { url, name }: ClientEndpoint, 
   let failure: EndpointError | undefined;
   const dial = () =>
     host.dial(address.host, address.port).catch((thrown: unknown) => {
-      failure = tcpFailure(thrown, address.host, address.port);
+      failure = createTcpError(thrown, address.host, address.port);
       throw thrown;
     });
   // A proxy may choose the server by SNI.

@@ -19,7 +19,7 @@ import type { ExecOptions, Transport } from '../../../hosts/transport.ts';
 import { getInit } from '../../../runtimes/init.ts';
 import type { ClientFileEvidence } from '../../client/evidence.ts';
 import { buildKeyFile, buildPublicFile, FileReport } from '../host-files.ts';
-import { encodeQuestions, type Question } from '../host-questions.ts';
+import { encodeQuestions, type HostQuestion } from '../host-questions.ts';
 import { type ClientHost, DIAL_TIMEOUT_MS, SYSTEM_CA_FILES, type TlsRequest } from './host.ts';
 import { connectTls } from './local-host.ts';
 
@@ -60,7 +60,7 @@ export class HostScripts {
     return { restart, ...(user && user !== 'root' && { user }), ...(group && { group }) };
   }
 
-  async inspectFiles(questions: readonly Question[]): Promise<FileReport> {
+  async inspectFiles(questions: readonly HostQuestion[]): Promise<FileReport> {
     const input = scriptThenInput(DOCTOR_FILES_SCRIPT, encodeQuestions(questions));
     return new FileReport(await this.run(BOOT, { input }));
   }

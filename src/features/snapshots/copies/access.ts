@@ -8,7 +8,7 @@ import type { CopySecrets } from '../../../etcd/host-timers.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { readCopySecrets } from '../../../hosts/copy-secrets.ts';
 import { coversName, formatKnownHostsName, parseKnownHosts } from '../../../hosts/known-hosts.ts';
-import { allowLoginKey, createLoginKeyPair, readPublicKey } from '../../../hosts/login-key.ts';
+import { allowLoginKey, createLoginKeyPair, formatAuthorizedKey } from '../../../hosts/login-key.ts';
 import { resolveTarget } from '../../../hosts/ssh-target.ts';
 import type { RunContext } from '../../../plan/interaction.ts';
 import { type CopyPlace, parseCopyPlace } from '../../../profile/copies-schema.ts';
@@ -110,7 +110,7 @@ async function withLogin<T>(
   const pair = before?.['ssh-key'] === undefined ? await createLoginKeyPair(comment) : undefined;
   const privateKey = pair?.private ?? before?.['ssh-key'] ?? '';
   registerSecret(privateKey);
-  const publicKey = `restrict,command="internal-sftp" ${pair?.public ?? (await readPublicKey(privateKey, comment))}`;
+  const publicKey = `restrict,command="internal-sftp" ${pair?.public ?? (await formatAuthorizedKey(privateKey, comment))}`;
   const ssh = { host: alias ?? host, user, port };
   const connect = buildConnectOptions(io, interaction, signal, options);
   return withTransports([{ name: ssh.host, address: host, ssh }], connect, async (opened) => {

@@ -6,7 +6,7 @@ import { forgetKnown, hideKnown } from '../../../../src/base/secrets/known.ts';
 import { COPIES } from '../../../../src/etcd/host-timers.ts';
 import { type CopyAccessOptions, withCopyAccess } from '../../../../src/features/snapshots/copies/access.ts';
 import type { CommandIo } from '../../../../src/frontends/io.ts';
-import { createLoginKeyPair, readPublicKey } from '../../../../src/hosts/login-key.ts';
+import { createLoginKeyPair, formatAuthorizedKey } from '../../../../src/hosts/login-key.ts';
 import LOGIN_KEY_SCRIPT from '../../../../src/hosts/scripts/login-key.sh';
 import type { RunContext } from '../../../../src/plan/interaction.ts';
 import { openProfile } from '../../../../src/profile/store.ts';
@@ -141,14 +141,14 @@ describe('the key for SSH', () => {
       `${secrets.known_hosts}nas.example ${foreign}\n@revoked ${name} ${foreign}\n`,
     );
     expect(await grantLogin()).toEqual({ secrets, shown: [WARNING] });
-    const line = `${RESTRICTED} ${await readPublicKey(secrets['ssh-key'] ?? '', 'lab@etcd-wizard')}`;
+    const line = `${RESTRICTED} ${await formatAuthorizedKey(secrets['ssh-key'] ?? '', 'lab@etcd-wizard')}`;
     expect(allowed).toEqual([line, line]);
   });
 
   it('is kept if the place does not take it, for the user to put it there', async () => {
     other.answer = refuse;
     const error = await grantLogin().catch((thrown: unknown) => thrown);
-    const line = `${RESTRICTED} ${await readPublicKey((await copies.read())?.['ssh-key'] ?? '', 'lab@etcd-wizard')}`;
+    const line = `${RESTRICTED} ${await formatAuthorizedKey((await copies.read())?.['ssh-key'] ?? '', 'lab@etcd-wizard')}`;
     expect(error).toMatchObject({
       code: 'state',
       message: '127.0.0.1 does not let its keys be changed from here.',

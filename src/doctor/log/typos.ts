@@ -19,9 +19,9 @@ const CONSTANT = /\b(?:etcd|ssl_error|net::err|err)_[a-z0-9_]+/g;
 /** @returns the text itself if it has letters of both cases */
 export function restoreCase(text: string): string {
   // All-caps text, but not names of variables and errors such as EOF.
-  const isShouted = !/[a-z]/.test(text) && /(?:[A-Z]{2,}[^A-Z_]+){4}/.test(text);
-  if (!isShouted && /[A-Z]/.test(text)) return text;
-  return (isShouted ? text.toLowerCase() : text)
+  const isAllCaps = !/[a-z]/.test(text) && /(?:[A-Z]{2,}[^A-Z_]+){4}/.test(text);
+  if (!isAllCaps && /[A-Z]/.test(text)) return text;
+  return (isAllCaps ? text.toLowerCase() : text)
     .replace(/^[iwef](?=\d{4} \d\d:)|\b[dinwec](?= \| )/, (level) => level.toUpperCase())
     .replace(/^error(?=:| code:)/, 'Error')
     .replace(CONSTANT, (name) => name.toUpperCase())
@@ -46,14 +46,14 @@ const MIN_LENGTH = 5;
 /** A typed line is short; this bounds the work on other texts. */
 const MAX_LENGTH = 400;
 
-export function correctSlips(text: string): string {
+export function correctTypos(text: string): string {
   if (text.length > MAX_LENGTH) return text;
   return text
     .replace(/(\S) :(?: (?=\S)|(?=[^\s:\d]))/g, '$1: ')
     .replace(/(\d) :(?=\d{2,5}\b)/g, '$1:')
     .replace(/(\d): (?=\d{2,5}\b)/g, '$1:')
     .replace(/\bx509 (?=certificate)/g, 'x509: ')
-    .replace(/\b[a-z]{5,20}\b/g, (word) => (WORDS.has(word) ? word : (findMeant(word) ?? word)))
+    .replace(/\b[a-z]{5,20}\b/g, (word) => (WORDS.has(word) ? word : (findIntended(word) ?? word)))
     .replace(/\b[a-z]{4,20}$/, completeWord);
 }
 
@@ -67,8 +67,8 @@ function completeWord(start: string): string {
   return (fitting.length === 1 && fitting[0]) || start;
 }
 
-const findMeant = (word: string): string | undefined => {
-  const near = [...WORDS].filter((each) => isOneSlip(word, each));
+const findIntended = (word: string): string | undefined => {
+  const near = [...WORDS].filter((each) => isOneTypo(word, each));
   return near.length === 1 ? near[0] : undefined;
 };
 
@@ -76,15 +76,15 @@ const findMeant = (word: string): string | undefined => {
  * Whether one letter is extra, missing, wrong or swapped. Inflections are not typos: "certificates", "signer",
  * "exceed".
  */
-function isOneSlip(typed: string, meant: string): boolean {
-  const difference = typed.length - meant.length;
-  if (Math.abs(difference) > 1 || typed.length < MIN_LENGTH || typed.startsWith(meant) || meant.startsWith(typed))
+function isOneTypo(typed: string, intended: string): boolean {
+  const difference = typed.length - intended.length;
+  if (Math.abs(difference) > 1 || typed.length < MIN_LENGTH || typed.startsWith(intended) || intended.startsWith(typed))
     return false;
   let start = 0;
-  while (typed[start] === meant[start]) start++;
+  while (typed[start] === intended[start]) start++;
   const rest = (text: string, skipped: number): string => text.slice(start + skipped);
-  if (difference === 1) return rest(typed, 1) === rest(meant, 0);
-  if (difference === -1) return rest(typed, 0) === rest(meant, 1);
-  const isSwapped = typed[start] === meant[start + 1] && typed[start + 1] === meant[start];
-  return isSwapped && rest(typed, 2) === rest(meant, 2);
+  if (difference === 1) return rest(typed, 1) === rest(intended, 0);
+  if (difference === -1) return rest(typed, 0) === rest(intended, 1);
+  const isSwapped = typed[start] === intended[start + 1] && typed[start + 1] === intended[start];
+  return isSwapped && rest(typed, 2) === rest(intended, 2);
 }

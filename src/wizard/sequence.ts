@@ -1,7 +1,7 @@
 /** Which questions are asked, and in which order. */
 import { addDefaults } from './defaults.ts';
 import { QUESTIONS, STEPS } from './questions.ts';
-import type { Answers, Question, QuestionId, Step, WizardState } from './types.ts';
+import type { Answers, Question, QuestionId, WizardState, WizardStep } from './types.ts';
 
 export const isAsked = (question: Question | undefined, answers: Answers): boolean =>
   question?.when(answers) === true && (question.choices === undefined || question.choices(answers).length > 1);
@@ -26,7 +26,7 @@ export function applyOnlyChoices(answers: Answers): Answers {
 const MAIN: readonly QuestionId[] = ['hosts', 'topology'];
 
 /** The guided sequence of questions. */
-export function listWay(state: WizardState): Question[] {
+export function listSequence(state: WizardState): Question[] {
   const asked = listAskedQuestions(state.answers);
   if (!state.context.isGuided) return asked;
   return [
@@ -55,7 +55,7 @@ export function acceptDefaults({ context, answers, answered }: WizardState): Pic
 
 export function listSteps(
   state: Pick<WizardState, 'answers' | 'answered' | 'current'>,
-): (Step & { state: 'done' | 'now' | 'later' })[] {
+): (WizardStep & { state: 'done' | 'now' | 'later' })[] {
   const asked = listAskedQuestions(state.answers);
   const now = findQuestion(state.current)?.step;
   return STEPS.filter((step) => asked.some((each) => each.step === step.id)).map((step) => {

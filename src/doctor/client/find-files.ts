@@ -60,7 +60,7 @@ export const isAcceptable = ({ certificates }: ClientFileEvidence, { port: { acc
   acceptableCas.length === 0 || certificates.some(({ issuer }) => acceptableCas.includes(issuer));
 
 /** The client's CA file has a CA with the issuer's name but a different key. */
-export function isOfNamesake({ files, now }: ClientTest, { text: leaf }: ClientFileEvidence): boolean {
+export function hasCaWithSameName({ files, now }: ClientTest, { text: leaf }: ClientFileEvidence): boolean {
   const roots = files.ca?.certificates.length ? files.ca.text : undefined;
   const result = leaf && roots ? verifyLikeGo({ leaf, roots, purpose: 'client', now }) : undefined;
   return result?.ok === false && result.problems.some(({ code }) => code === 'bad-signature');
@@ -72,7 +72,7 @@ function isFitForClient(test: ClientTest, probe: Probe, file: ClientFileEvidence
   // A member's own certificate would work, but must not be shared with a client.
   const isOfServer = hasUsage(leaf, 'serverAuth') && leaf.dnsNames.length + leaf.ipAddresses.length > 0;
   const isValid = hasUsage(leaf, 'clientAuth') && getValidity(leaf, test.now) === 'valid';
-  return !isOfServer && isValid && isAcceptable(file, probe) && !isOfNamesake(test, file);
+  return !isOfServer && isValid && isAcceptable(file, probe) && !hasCaWithSameName(test, file);
 }
 
 export function provideCertificate(test: ClientTest, probe: Probe, { isAnonymous = false } = {}): Remedy {

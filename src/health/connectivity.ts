@@ -8,7 +8,7 @@ import { t } from '../base/language.ts';
 import { forEachHost } from '../base/parallel.ts';
 import type { Member } from '../etcd/members.ts';
 import type { Dial } from '../etcd-client/connect.ts';
-import { tcpFailure } from '../etcd-client/failure.ts';
+import { createTcpError } from '../etcd-client/failure.ts';
 import { dialDirectly } from '../hosts/dial.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { DialFact } from '../plan/input.ts';
@@ -43,7 +43,7 @@ export async function dialMatrix(
   const record = ({ from, to, port }: Job, outcome: Outcome & Pick<DialFact, 'roundTripMs'>) =>
     facts.push({ from, to, port, ...outcome });
   const fromHosts = [...transports].map(async ([from, transport]) => {
-    const jobs = members.flatMap((member) => [jobOf(from, member, 'peer'), jobOf(from, member, 'client')]);
+    const jobs = members.flatMap((member) => [createJob(from, member, 'peer'), createJob(from, member, 'client')]);
     const dial = async (job: Job) => {
       const began = performance.now();
       const outcome = await dialOne(job, () => transport.dial(job.address, job.number, options));
@@ -85,7 +85,7 @@ export async function dialMatrix(
   });
   const fromController = options.controller
     ? members.map(async (member) => {
-        const job = jobOf('controller', member, 'client');
+        const job = createJob('controller', member, 'client');
         const outcome = await dialOne(job, () => dialDirectly(job.address, job.number, options));
         record(job, outcome === 'prohibited' ? UNCHECKED : outcome);
       })
@@ -99,7 +99,7 @@ const UNCHECKED: Outcome = {
   detail: t`its SSH server forbids forwarding, and neither bash nor nc is there`,
 };
 
-const jobOf = (from: string, member: Target, port: DialFact['port']): Job => ({
+const createJob = (from: string, member: Target, port: DialFact['port']): Job => ({
   from,
   to: member.name,
   port,
@@ -113,7 +113,7 @@ async function dialOne({ address, number }: Job, dial: Dial): Promise<Outcome | 
     connection.on('error', () => undefined).destroy();
     return { outcome: 'open' };
   } catch (thrown) {
-    const { kind, message } = tcpFailure(thrown, address, number);
+    const { kind, message } = createTcpError(thrown, address, number);
     if (kind === 'prohibited') return kind;
     const isKnown = kind === 'refused' || kind === 'timeout' || kind === 'unreachable' || kind === 'unresolved';
     return { outcome: isKnown ? kind : 'unchecked', detail: message };
