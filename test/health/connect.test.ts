@@ -84,6 +84,9 @@ it.each([
   [undefined, 1, 'silent'],
 ])('reads the first bytes %j, of which %i are wanted, and closes: %s', async (answer, wanted, ended) => {
   const raw = answer ? fakeConnection(answer) : new Duplex({ read() {}, write() {} });
-  expect(await readFirstBytes(raw, '?', answer ? 5000 : 1, wanted)).toEqual({ said: Buffer.from(answer ?? ''), ended });
+  expect(await readFirstBytes(raw, '?', answer ? 5000 : 1, wanted)).toEqual({
+    received: Buffer.from(answer ?? ''),
+    ended,
+  });
   expect(raw.destroyed).toBe(true);
 });
