@@ -69,6 +69,7 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
   // This variable turns off certificate verification in Node. Servers that get passwords or send archives are always verified.
   delete environment.NODE_TLS_REJECT_UNAUTHORIZED;
   setCommandNames((await import('./commands/names.ts')).COMMAND_NAMES);
+  const { FEATURE_HOOKS } = await import('./features/index.ts');
   const makeIo = (flags: GlobalFlags): CommandIo => ({
     ...streams,
     out: print(stdout, flags),
@@ -79,6 +80,7 @@ export async function runCommandLine({ argv, environment, ...streams }: Invocati
     paths: controllerPaths(environment),
     interactive: stdin.isTTY === true && stdout.isTTY === true,
     who: getLockOwner(),
+    features: FEATURE_HOOKS,
     version: VERSION,
     program: isSea() ? [process.execPath] : process.argv.slice(0, 2),
   });

@@ -3,7 +3,7 @@ import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import { MEMBER_ROLES } from '../../src/health/status.ts';
 import type { ClusterHealth, MemberHealth } from '../../src/health/types.ts';
-import { describeLastWorked, formatReleaseWarning } from '../../src/health/warnings.ts';
+import { formatReleaseWarning } from '../../src/health/warnings.ts';
 import { isExpiryNear } from '../../src/pki/expiry.ts';
 import { formatBytes, formatMillis, groupDigits } from '../../src/terminal/units.ts';
 import {
@@ -101,7 +101,7 @@ export function renderHealthBody(view: HealthView): Rows {
           lead: (row) => line(cells < NARROW ? '' : ' ', renderPointer(row === chosen)),
         });
   const { release } = health;
-  const worked = describeLastWorked(health.lastWorked).join(' ');
+  const worked = (health.lastWorkedLines ?? []).join(' ');
   return [
     members,
     renderWarnings(health, cells),

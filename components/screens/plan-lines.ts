@@ -109,10 +109,10 @@ function groupActions({ actions }: Plan): Group[] {
 function summarize(groups: readonly Group[]): Group[] {
   const merged: Group[] = [];
   for (const group of groups) {
-    const phase = getPhase(group.actions[0]?.kind ?? '');
+    const phase = getPhase(group.actions[0] ?? { kind: '' });
     const before = merged.at(-1);
     const isSamePlace = before?.label === group.label;
-    const last = getPhase(before?.actions[0]?.kind ?? '');
+    const last = getPhase(before?.actions[0] ?? { kind: '' });
     if (phase === 'files') merged.push({ ...group, title: t`write etcd’s certificates, settings and service` });
     else if (before !== undefined && isSamePlace && phase === 'ca' && last === 'ca')
       merged.splice(-1, 1, {

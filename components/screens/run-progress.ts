@@ -15,15 +15,14 @@ const PHASE_OF: Partial<Record<string, Phase>> = {
   'adopt-ca': 'ca',
   'issue-client': 'ca',
   'import-client': 'ca',
-  'drill-renewal': 'ca',
   'measure-disk': 'disk',
   files: 'files',
   start: 'start',
   restart: 'start',
-  'drill-pause': 'start',
 };
 
-export const getPhase = (kind: string): Phase => PHASE_OF[kind] ?? 'prepare';
+export const getPhase = ({ kind, column }: { kind: string; column?: Phase }): Phase =>
+  column ?? PHASE_OF[kind] ?? 'prepare';
 /** Outcomes that leave nothing to be done. */
 const DONE: readonly string[] = ['healthy', 'saved', 'removed', 'nothing-to-do'];
 const isWork = (phase: Phase): boolean => phase !== 'connect' && phase !== 'facts';
@@ -150,19 +149,21 @@ export class RunProgress {
     this.plan = plan;
     // A changed plan replaces the first one.
     for (const { cells } of this.hosts) for (const phase of cells.keys()) if (isWork(phase)) cells.delete(phase);
-    for (const { host, kind } of plan.actions) {
-      const { cells } = this.#row(host);
-      const total = (cells.get(getPhase(kind))?.total ?? 0) + 1;
-      cells.set(getPhase(kind), { total, done: 0, state: 'pending' });
+    for (const action of plan.actions) {
+      const { cells } = this.#row(action.host);
+      const total = (cells.get(getPhase(action))?.total ?? 0) + 1;
+      cells.set(getPhase(action), { total, done: 0, state: 'pending' });
     }
   }
 
   #applyAction(event: Extract<RunEvent, { type: 'action' }>, now: number): void {
     const { id, kind, state, detail, elapsedMs } = event;
     const row = this.#row(event.host);
-    const title = this.plan?.actions.find((action) => action.id === id)?.title ?? kind;
-    const cell: Cell = row.cells.get(getPhase(kind)) ?? { total: 1, done: 0, state: 'pending' };
-    row.cells.set(getPhase(kind), cell);
+    const planned = this.plan?.actions.find((action) => action.id === id);
+    const title = planned?.title ?? kind;
+    const phase = getPhase({ kind, column: planned?.column });
+    const cell: Cell = row.cells.get(phase) ?? { total: 1, done: 0, state: 'pending' };
+    row.cells.set(phase, cell);
     row.running = row.running.filter((each) => each.id !== id);
     if (state === 'started') row.running.push({ id, title, since: now });
     // With several actions the latest one is shown.

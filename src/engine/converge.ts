@@ -259,7 +259,7 @@ async function recordDecisions(options: ConvergeOptions, plan: Plan): Promise<vo
   if (removal) return;
   const { state, record, operation } = options;
   await state.cas.writeTrusted();
-  await state.notifySecret.update(options.profile, options.notifySecret);
+  for (const job of options.jobs ?? []) await job.record?.(options);
   if (operation.allowed.newToken !== undefined) return;
   // The rest of an unfinished plan may be declined.
   const isDecided = (each: RevokedCertificate) => !(unfinished && state.revocation?.certificates.includes(each));

@@ -17,7 +17,7 @@ import type { ConvergeOptions } from './options.ts';
 
 export type Gathered = Pick<PlanInput, 'facts' | 'unreachable' | 'observed' | 'dials'>;
 
-export interface GatherOptions extends Pick<ConvergeOptions, 'profile' | 'embedded' | 'emit' | 'signal'> {
+export interface GatherOptions extends Pick<ConvergeOptions, 'profile' | 'embedded' | 'jobs' | 'emit' | 'signal'> {
   transports: ReadonlyMap<string, Transport>;
   credentials?: TlsCredentials;
   /** The cluster was adopted: its members may still have no TLS. */
@@ -41,12 +41,13 @@ export async function gather({
   plain,
   allowed = {},
   known,
+  jobs,
   embedded,
   emit,
   signal,
 }: GatherOptions): Promise<Gathered> {
   const { gatherFacts } = await import('../hosts/facts.ts');
-  const questions = listFactQuestions(profile, embedded, known);
+  const questions = listFactQuestions(profile, embedded, known, jobs);
   const upgrades = allowed.packages === 'upgrade' && { upgrades: true as const };
   const members = listMembers(profile);
   const facts = new Map<string, HostFacts>();
@@ -173,11 +174,11 @@ export const pickMembers = <T>({ hosts }: Profile, byName: ReadonlyMap<string, T
 
 /** A host with a broken disk may still answer. It does not keep its member from leaving. @throws WizardError `interrupted` */
 export async function inspectFormerHost(
-  { operation: { formerHost: host }, profile, signal }: ConvergeOptions,
+  { operation: { formerHost: host }, profile, jobs, signal }: ConvergeOptions,
   connected: ReadonlyMap<string, Transport>,
 ): Promise<PlanInput['retired']> {
   const transport = host && connected.get(host.name);
-  const questions = host && listFactQuestions({ ...profile, hosts: [host] }).get(host.name);
+  const questions = host && listFactQuestions({ ...profile, hosts: [host] }, undefined, undefined, jobs).get(host.name);
   if (!transport || !questions) return undefined;
   const { gatherFacts } = await import('../hosts/facts.ts');
   try {

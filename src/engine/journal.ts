@@ -1,22 +1,12 @@
 /** Keeps an operation in the journal from before its first change on a host until it is verified. */
 
 import { quote } from '../base/quote.ts';
-import type { OperationKind, UnfinishedOperation } from '../plan/controller-state.ts';
+import type { UnfinishedOperation } from '../plan/controller-state.ts';
+import { getJournalKind } from '../plan/journal-kinds.ts';
 import { hasSameSubject } from '../state/operations.ts';
 import type { ConvergeOptions, Operation } from './options.ts';
 
 type Run = Pick<ConvergeOptions, 'operation' | 'state' | 'now' | 'profileName' | 'takeOver' | 'embedded'>;
-
-/** Any verified replay finishes these: what they change is recorded before they start, or they leave nothing half done. */
-const FINISHED_BY_REPLAY: readonly OperationKind[] = [
-  'replay',
-  'revocation',
-  'alerts',
-  'release',
-  'addresses',
-  'restart',
-  'drill',
-];
 
 const getEntry = ({ journal }: Operation) => ({ kind: 'replay' as const, members: [], decided: {}, ...journal });
 
@@ -36,18 +26,21 @@ export async function beginOperation(run: Run): Promise<void> {
 }
 
 /** Whether an entry of the journal is finished once this operation is verified. */
-export function isFinishedBy(operation: Operation, entry: UnfinishedOperation): boolean {
+export function isFinishedBy(
+  { operation, journalKinds }: Pick<ConvergeOptions, 'operation' | 'journalKinds'>,
+  entry: UnfinishedOperation,
+): boolean {
   const { newToken, postpones, renews } = operation.allowed;
   const isReplay = !postpones && renews === undefined;
   return (
     newToken !== undefined ||
-    (isReplay && FINISHED_BY_REPLAY.includes(entry.kind)) ||
+    (isReplay && getJournalKind(entry, journalKinds).isFinishedByReplay) ||
     (operation.journal !== undefined && hasSameSubject(entry, getEntry(operation)))
   );
 }
 
-export const endOperations = ({ operation, state }: Pick<Run, 'operation' | 'state'>): Promise<void> =>
-  state.operations.end((entry) => isFinishedBy(operation, entry));
+export const endOperations = (run: Pick<ConvergeOptions, 'operation' | 'journalKinds' | 'state'>): Promise<void> =>
+  run.state.operations.end((entry) => isFinishedBy(run, entry));
 
 /** Certificates for a change that postpones everything else are requested for it alone, and wait for it. */
 export const getOwnCommand = ({ allowed, command }: Operation): string | undefined =>

@@ -1,15 +1,17 @@
 /** Options of a run, and what an operation adds to them. */
 
 import type { WizardError } from '../base/errors.ts';
+import type { HostFacts } from '../base/facts.ts';
 import type { CaSource } from '../ca/types.ts';
-import type { CopySecrets } from '../etcd/host-timers.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority, TlsCredentials } from '../pki/types.ts';
 import type { Allowed } from '../plan/allowed.ts';
-import type { Resolved, UnfinishedOperation } from '../plan/controller-state.ts';
+import type { ControllerState, Resolved, UnfinishedOperation } from '../plan/controller-state.ts';
 import type { Emit } from '../plan/events.ts';
-import type { PlanInput } from '../plan/input.ts';
+import type { JobPlan } from '../plan/host-jobs.ts';
+import type { JobInput, PlanInput } from '../plan/input.ts';
 import type { Interaction } from '../plan/interaction.ts';
+import type { JournalKinds } from '../plan/journal-kinds.ts';
 import type { OperationPlan } from '../plan/operation.ts';
 import type { Action, ActionOf, Plan } from '../plan/types.ts';
 import type { Profile, ProfileHost } from '../profile/schema.ts';
@@ -19,7 +21,11 @@ import type { RunId } from '../state/run-id.ts';
 import type { ServiceControl } from './apply/service.ts';
 import type { ArchiveSource } from './archive/source.ts';
 
-export interface ConvergeOptions {
+/** Secrets that a run gives to the hosts' jobs. A feature adds its own with `declare module`. */
+// biome-ignore lint/suspicious/noEmptyInterface: only an interface can be extended from other modules
+export interface JobSecrets {}
+
+export interface ConvergeOptions extends JobSecrets {
   profile: Profile;
   /** The profile's name or path as the user typed it, for commands in messages. */
   profileName: string;
@@ -41,10 +47,9 @@ export interface ConvergeOptions {
   isUnsaved?: boolean;
   takeOver: string[];
   newCaPassphrase?: string;
-  /** Of the service for messages, for all hosts. Absent: they have it. */
-  notifySecret?: string;
-  /** For copies of snapshots elsewhere. Absent: only the hosts may have it. */
-  copySecrets?: CopySecrets;
+  /** Absent for an embedded cluster, which has no hosts. */
+  jobs?: readonly HostJob[];
+  journalKinds?: JournalKinds;
   /** Called with what a plan was made of. */
   onPlanned?(input: PlanInput): void;
   /** Opens the CA, which may be on one of the connected hosts. */
@@ -103,6 +108,17 @@ export interface Operation {
   beforeVerification?(run: ConvergeOptions, plan: Plan): Promise<void>;
   /** After everything is done and verified. @returns what the user should know */
   conclude?(run: ConvergeOptions, plan: Plan): Promise<string[]>;
+}
+
+/** A job that hosts run on a timer. It takes part in every run, whatever the operation. */
+export interface HostJob extends JobPlan {
+  /** Completes the secrets of a request with those that this computer has stored. */
+  loadSecrets?(profile: Profile, state: ClusterState, given: JobSecrets): Promise<JobSecrets>;
+  /** What its plan needs beside the facts. */
+  readInput(run: ConvergeOptions, facts: readonly HostFacts[], known: ControllerState): Promise<JobInput>;
+  /** Stores its decisions before the first host is changed. */
+  record?(run: ConvergeOptions): Promise<void>;
+  steps: Partial<Steps>;
 }
 
 export const REPLAY: Operation = { allowed: {} };

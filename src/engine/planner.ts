@@ -3,19 +3,16 @@
 import { randomBytes } from 'node:crypto';
 import type { HostFacts } from '../base/facts.ts';
 import { pause } from '../base/parallel.ts';
-import { sha256 } from '../base/sha256.ts';
 import type { CaSource } from '../ca/types.ts';
 import { listMembers } from '../etcd/members.ts';
 import type { HeldLock } from '../hosts/lock.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { listNeededArchives } from '../plan/archive-actions.ts';
-import type { ControllerState, Resolved, UnfinishedOperation } from '../plan/controller-state.ts';
-import { hashCopySecrets } from '../plan/host-copies.ts';
-import { SECRET_FILE } from '../plan/host-notify.ts';
+import type { ControllerState, UnfinishedOperation } from '../plan/controller-state.ts';
 import type { PlanInput } from '../plan/input.ts';
+import { getJournalKind } from '../plan/journal-kinds.ts';
 import { listLeavesToSign, needsAuthority, planCluster } from '../plan/plan.ts';
 import type { Plan } from '../plan/types.ts';
-import type { Profile } from '../profile/schema.ts';
 import { readMemberAccess } from '../state/cluster.ts';
 import { type Gathered, gather, inspectFormerHost, pickMembers } from './gather.ts';
 import { isFinishedBy } from './journal.ts';
@@ -38,7 +35,7 @@ export async function createPlanner(
   source: CaSource,
   stamp: string,
 ): Promise<PlanNow> {
-  const { profile, state, emit, signal, embedded, takeOver, operation } = options;
+  const { profile, state, emit, signal, embedded, takeOver, operation, jobs } = options;
   const { allowed } = operation;
   const planWith = (input: PlanInput) => planCluster(input, operation.plan);
   const freshToken = `${profile.name}-${randomBytes(4).toString('hex')}`;
@@ -58,14 +55,12 @@ export async function createPlanner(
         ...access,
         allowed,
         known,
+        jobs,
         embedded,
         emit,
         signal,
       });
       unreachable.push(...gathered.unreachable);
-      // The hosts' secret comes first: another computer may have changed it.
-      const isOnHosts = gathered.facts.some(({ files }) => files[SECRET_FILE] !== undefined);
-      const notifySecret = options.notifySecret ?? (isOnHosts ? undefined : await state.notifySecret.read(profile));
       const input: PlanInput = {
         profile,
         profileName: options.profileName,
@@ -78,29 +73,12 @@ export async function createPlanner(
         takeOver,
         allowed,
         embedded,
-        ...(profile.ca.vault?.renewOnHosts && {
-          hostRenewals: await renderHostRenewals(profile, gathered.facts, known.resolved?.keyAlgorithms),
-        }),
-        ...(profile.snapshots && {
-          hostSnapshots: (await import('./host-snapshots.ts')).renderHostSnapshots(
-            profile,
-            profile.snapshots,
-            gathered.facts,
-            options.copySecrets,
-          ),
-        }),
-        ...(profile.notify && {
-          hostNotices: await (await import('./host-notify.ts')).renderHostNotices(
-            profile,
-            profile.notify,
-            gathered.facts,
-          ),
-        }),
-        ...(notifySecret !== undefined && { notifySecret: sha256(notifySecret) }),
-        ...(options.copySecrets && { copySecrets: hashCopySecrets(options.copySecrets) }),
+        jobs,
+        journalKinds: options.journalKinds,
         inspect: inspectCertificates,
         stamp,
       };
+      for (const job of jobs ?? []) Object.assign(input, await job.readInput(options, gathered.facts, known));
       return { input, plan: planWith(input) };
     };
     const { input: observed, plan: first } = await readUntilSettled(read, signal);
@@ -139,11 +117,12 @@ export async function createPlanner(
 }
 
 /** A run does not warn about the unfinished operations that it continues. A dry run names them all. */
-async function readRecords({ state, operation, dryRun }: ConvergeOptions): Promise<ControllerState> {
+async function readRecords(options: ConvergeOptions): Promise<ControllerState> {
+  const { state, journalKinds, dryRun } = options;
   const known = await state.read();
   if (dryRun) return known;
-  // A replay finishes an address change only once the members have their new addresses.
-  const isOpen = (each: UnfinishedOperation) => each.kind === 'addresses' || !isFinishedBy(operation, each);
+  const isOpen = (each: UnfinishedOperation) =>
+    getJournalKind(each, journalKinds).isReportedByReplay || !isFinishedBy(options, each);
   const isRestored = known.restore?.token === known.resolved?.token && !known.restore?.exchanges;
   return { ...known, operations: known.operations?.filter(isOpen), ...(isRestored && { restore: undefined }) };
 }
@@ -155,26 +134,6 @@ async function askForAuth({ profile, state }: ConvergeOptions): Promise<boolean 
   const { askWithQuorum } = await import('../health/wait.ts');
   return askWithQuorum({ members: listMembers(profile), ...access }, (client) => client.usesAuth()).catch(
     () => undefined,
-  );
-}
-
-async function renderHostRenewals(
-  profile: Profile,
-  facts: readonly HostFacts[],
-  keyAlgorithms: Resolved['keyAlgorithms'],
-): Promise<PlanInput['hostRenewals']> {
-  const { vault } = profile.ca;
-  if (vault === undefined) return undefined;
-  const [{ renderHostRenewal }, { readTrustedCas }] = await Promise.all([
-    import('../ca/vault/host-renewal.ts'),
-    import('../ca/vault/trusted-cas.ts'),
-  ]);
-  const caPem = vault.caFile && `${(await readTrustedCas(vault.caFile, Date.now())).join('\n')}\n`;
-  return Object.fromEntries(
-    facts.map(({ host, init, package: { manager } }) => [
-      host,
-      renderHostRenewal({ profile, vault, host, init, keyAlgorithms, caPem, isAlpine: manager === 'apk' }),
-    ]),
   );
 }
 

@@ -13,7 +13,7 @@ import type { ConvergeOptions } from './options.ts';
 
 /** Members that run as they were built may have a service of another name. @throws WizardError `proof` */
 export async function verifyBoot(
-  { profile, state, signal }: Pick<ConvergeOptions, 'profile' | 'state' | 'signal'>,
+  { profile, state, signal, jobs = [] }: Pick<ConvergeOptions, 'profile' | 'jobs' | 'state' | 'signal'>,
   transports: ReadonlyMap<string, Transport>,
 ): Promise<void> {
   const { adopted } = await state.read();
@@ -22,7 +22,7 @@ export async function verifyBoot(
     const layout = getLayout(profile, { name: host, init });
     const former = adopted?.[host]?.service;
     if (former !== undefined && former !== layout.serviceName) return;
-    const args = listBootServices(profile, layout);
+    const args = listBootServices(profile, layout, jobs);
     const { stdout } = await transport.exec(SCRIPT, { args, privileged: true, signal, label: t`next boot` });
     const missing = stdout
       .toString()

@@ -8,13 +8,13 @@ import type { ConvergeOptions } from './options.ts';
 
 /** Reads them again after a run has changed them. Leaves out those that do not answer as expected. */
 export async function readChangedHosts(
-  { profile, state, embedded, signal }: ConvergeOptions,
+  { profile, state, embedded, jobs, signal }: ConvergeOptions,
   transports: ReadonlyMap<string, Transport>,
 ): Promise<HostFacts[]> {
   if (embedded) return [];
   const { gatherFacts } = await import('../hosts/facts.ts');
   const { adopted } = await state.read();
-  const questions = listFactQuestions(profile, undefined, { adopted, issued: {} });
+  const questions = listFactQuestions(profile, undefined, { adopted, issued: {} }, jobs);
   const read = async ([name, transport]: [string, Transport]) => {
     const { files = [], secrets = [], dataDirs = [], names = [], services = [] } = questions.get(name) ?? {};
     // The run itself has succeeded, whatever happens here.

@@ -1,3 +1,4 @@
+import type { FeatureHooks } from '../frontends/io.ts';
 import type { Feature } from '../runner/feature.ts';
 import { adopt } from './adopt/index.ts';
 import { alerts } from './alerts/index.ts';
@@ -34,3 +35,12 @@ export const MAINTENANCE_FEATURES: readonly Feature[] = [
 ];
 
 export const FEATURES = [...CORE_FEATURES, ...MAINTENANCE_FEATURES];
+
+export const FEATURE_HOOKS: FeatureHooks = {
+  journalKinds: Object.fromEntries(FEATURES.flatMap(({ journal = {} }) => Object.entries(journal))),
+  loadJobs: () => Promise.all(FEATURES.flatMap(({ loadJob }) => loadJob?.() ?? [])),
+  async createHealthChecks(access) {
+    const checks = await Promise.all(FEATURES.map(({ createHealthCheck }) => createHealthCheck?.(access)));
+    return checks.filter((check) => check !== undefined);
+  },
+};

@@ -3,7 +3,13 @@
 import { nameProgram } from '../base/program-name.ts';
 import type { RememberedSecrets } from '../ca/remembered-secrets.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
+import type { HostJob } from '../engine/options.ts';
+import type { FeatureCheck } from '../health/types.ts';
 import type { AcceptedSecrets } from '../hosts/prompter.ts';
+import type { Transport } from '../hosts/transport.ts';
+import type { JournalKinds } from '../plan/journal-kinds.ts';
+import type { Profile } from '../profile/schema.ts';
+import type { ClusterState } from '../state/cluster.ts';
 import type { ControllerPaths } from '../state/paths.ts';
 
 export interface GlobalFlags {
@@ -24,6 +30,22 @@ export interface Secrets {
   sshPassword?: string;
   caPassphrase?: string;
   vault?: VaultSecrets;
+}
+
+/** What a feature's part of the health report can read. */
+export interface HealthAccess {
+  profile: Profile;
+  state: ClusterState;
+  connections: { open(host: string): Promise<Transport> };
+  /** Reuses a result for some seconds. */
+  throttle<T>(read: () => Promise<T>): () => Promise<T>;
+}
+
+/** What the registered features add to every run. The engine gets it from here, and imports no feature. */
+export interface FeatureHooks {
+  journalKinds: JournalKinds;
+  loadJobs(): Promise<HostJob[]>;
+  createHealthChecks(access: HealthAccess): Promise<FeatureCheck[]>;
 }
 
 export interface CommandIo {
@@ -47,6 +69,7 @@ export interface CommandIo {
   signal: AbortSignal;
   /** Identifies the owner of a lock on a host to other users. */
   who: { user: string; pid: number };
+  features?: FeatureHooks;
   version: string;
   /** How this program was started: its interpreter and its file, both absolute. */
   program: readonly string[];

@@ -7,7 +7,7 @@ import { t } from '../base/language.ts';
 import { formatStep } from '../base/step-name.ts';
 import { HEALTH_STATES, MEMBER_ROLES } from '../health/status.ts';
 import type { ClusterHealth, MemberHealth } from '../health/types.ts';
-import { describeLastWorked, formatReleaseWarning } from '../health/warnings.ts';
+import { formatReleaseWarning } from '../health/warnings.ts';
 import type { RunEvent } from '../plan/events.ts';
 import { formatPlace } from '../plan/groups.ts';
 import { wrapLines } from '../terminal/plain-lines.ts';
@@ -104,7 +104,7 @@ export function formatHealth(health: ClusterHealth): string[] {
     ),
     ...health.remarks.map((remark) => `▲ ${cleanLine(remark)}`),
     ...(health.release ? [`▲ ${formatReleaseWarning(health.release)}`] : []),
-    ...describeLastWorked(health.lastWorked),
+    ...(health.lastWorkedLines ?? []),
   ];
 }
 

@@ -50,6 +50,7 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
   const days = members.flatMap((member) => member.daysLeft ?? []);
   const quota = Math.min(...members.flatMap(({ quotaBytes }) => quotaBytes ?? []));
   const forecast = forecastSize(options.sizes ?? [], quota);
+  const successes = options.features?.flatMap((feature) => feature.successes ?? []) ?? [];
   return {
     state,
     quorum: quorumInWords(state, votes),
@@ -71,13 +72,9 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
           release: rateOldest(members, votes.total, { ...options, upgradeTo: undefined }),
         }
       : { release: rateOldest(members, votes.total, options) }),
-    ...((options.snapshots?.lastAt ?? options.notices?.lastAt ?? options.drilledAt) !== undefined && {
-      lastWorked: {
-        snapshot: options.snapshots?.lastAt,
-        copy: options.snapshots?.copiedAt,
-        notify: options.notices?.lastAt,
-        drill: options.drilledAt,
-      },
+    ...(successes.some(({ isDetail }) => !isDetail) && {
+      lastWorked: Object.fromEntries(successes.map(({ field, at }) => [field, at])),
+      lastWorkedLines: successes.map(({ text }) => text),
     }),
     remarks: listClusterWarnings(members, { unseen: votes.unseen, leaderId, forecast, options }),
   };
@@ -134,7 +131,7 @@ function evaluateMember(
     clusterId,
     leaderId,
     leaderSample,
-    options: { now, known, extraCertificates = [], renewsOnHosts, snapshots, notices, quotaBytes },
+    options: { now, known, extraCertificates = [], renewsOnHosts, features = [], quotaBytes },
   }: View,
 ): MemberHealth {
   const { name, url } = sample.endpoint;
@@ -152,6 +149,7 @@ function evaluateMember(
     daysLeft: countDaysLeft(each.notAfter, now),
   }));
   const near = certificates.filter(({ daysLeft }) => isExpiryNear(daysLeft));
+  const failures = features.flatMap((feature) => feature.failures ?? []).filter((failure) => failure.member === name);
   const member = {
     name,
     url,
@@ -162,11 +160,13 @@ function evaluateMember(
     daysLeft: certificates.length > 0 ? Math.min(...certificates.map(({ daysLeft }) => daysLeft)) : undefined,
     isShortLived: (near.length > 0 && near.every(({ each }) => isShortLived(each, now))) || undefined,
     renewalFailure: shown && findRenewalFailure([shown], now),
-    snapshotFailure: snapshots?.failures.get(name),
-    notifyFailure: notices?.failures.get(name),
+    ...Object.fromEntries(failures.map(({ field, why }) => [field, why])),
     quotaBytes: sample.dbQuotaBytes ?? quotaBytes,
   };
-  return { ...member, remarks: listMemberWarnings(member, { foreign, leaderId }) };
+  return {
+    ...member,
+    remarks: listMemberWarnings(member, { foreign, leaderId, jobWarnings: failures.map(({ text }) => text) }),
+  };
 }
 
 function roleOf({ memberId, leaderId }: Sample, leader: string | undefined): MemberHealth['role'] {

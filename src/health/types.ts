@@ -42,6 +42,8 @@ export interface Sample extends Partial<StatusFields> {
 }
 
 export interface MemberHealth extends Endpoint {
+  /** Why a job of its host fails, by the name that its feature gives. */
+  [job: `${string}Failure`]: string | undefined;
   role: 'leader' | 'follower' | 'learner' | 'unknown';
   up: boolean;
   sample: Sample;
@@ -53,10 +55,6 @@ export interface MemberHealth extends Endpoint {
   isShortLived?: true;
   /** Why automatic certificate renewal failed on its host. */
   renewalFailure?: string;
-  /** Why its host has no recent scheduled snapshot. */
-  snapshotFailure?: string;
-  /** Why its host cannot send alerts. */
-  notifyFailure?: string;
   /** The database size at which it refuses writes; absent if unknown. */
   quotaBytes?: number;
   /** Warnings, worst first. */
@@ -85,19 +83,10 @@ export interface ClusterHealth {
   unfinished?: readonly Unfinished[];
   /** Warning about the running etcd release, if any. */
   release?: ReleaseWarning;
-  /** When backups, alerts and drills last succeeded, epoch milliseconds. */
-  lastWorked?: LastWorked;
-}
-
-export interface LastWorked {
-  /** Last scheduled snapshot. */
-  snapshot?: number;
-  /** Of the newest data that was copied out of the cluster. */
-  copy?: number;
-  /** Last run of the alert script. */
-  notify?: number;
-  /** A drill passed. */
-  drill?: number;
+  /** When backups and other precautions last worked, epoch milliseconds. */
+  lastWorked?: Record<string, number>;
+  /** The same in sentences; not part of the JSON. */
+  lastWorkedLines?: string[];
 }
 
 export interface ReleaseWarning {
@@ -137,19 +126,27 @@ export interface InjectedFault {
   announced?: boolean;
 }
 
-/** Status of a timer that runs on the hosts. */
-export interface TimerReport {
-  /** Failure reasons by member name. */
-  failures: ReadonlyMap<string, string>;
-  /** When it last worked on any host, epoch milliseconds. */
-  lastAt?: number;
-  /** Why no host could be asked. */
-  unknown?: string;
-  /** Of the newest data that was copied out of the cluster, epoch milliseconds. */
-  copiedAt?: number;
-  /** Why there is no recent copy, in sentences. */
-  copyFailure?: string;
+/** What a feature adds to the report. Each `field` is a name in the JSON. */
+export interface FeatureHealth {
+  /** `why` goes into the member's JSON, `text` into its warnings. */
+  failures?: { member: string; field: `${string}Failure`; why: string; text: string }[];
+  successes?: Success[];
+  /** Says that no host could be asked. Features share that cause, so only the first one is shown. */
+  unchecked?: string | undefined;
+  warnings?: string[];
 }
+
+export interface Success {
+  field: string;
+  /** Epoch milliseconds. */
+  at: number;
+  text: string;
+  /** Only reported beside another success. */
+  isDetail?: true;
+}
+
+/** Called with each sample. */
+export type FeatureCheck = () => Promise<FeatureHealth>;
 
 export interface HealthContext {
   unfinished?: readonly Unfinished[];
@@ -168,12 +165,7 @@ export interface HealthContext {
   extraCertificates?: readonly { name: string; certificate: CertificateInfo }[];
   /** Hosts renew their certificates by themselves, all together. */
   renewsOnHosts?: boolean;
-  /** Absent if the profile asks for none. */
-  snapshots?: TimerReport;
-  /** Absent if alerts are not configured. */
-  notices?: TimerReport;
-  /** When a drill last passed, epoch milliseconds. */
-  drilledAt?: number | undefined;
+  features?: readonly FeatureHealth[];
   /** A practice cluster, whose release does not matter. */
   isThrowaway?: boolean | undefined;
   /** @returns the command that upgrades the cluster */

@@ -3,13 +3,12 @@
 import { formatBytes, formatCount } from '../base/format.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
-import { formatMoment } from '../base/time.ts';
 import { compareMemberList, findListed } from '../etcd/members.ts';
 import { compareMembers } from '../etcd/versions.ts';
 import { countDaysLeft, isExpiryNear, isShortLived } from '../pki/expiry.ts';
 import { formatUnfinished } from '../plan/unfinished.ts';
 import { type Forecast, isNearQuota, isWorthDefragmenting } from './database-size.ts';
-import type { HealthContext, LastWorked, MemberHealth, ReleaseWarning } from './types.ts';
+import type { HealthContext, MemberHealth, ReleaseWarning } from './types.ts';
 
 /** etcd itself logs "apply request took too long" above this (DefaultWarnApplyDuration), milliseconds. */
 const SLOW_MS = 100;
@@ -18,9 +17,13 @@ const MAX_APPLY_GAP = 5000;
 
 export function listMemberWarnings(
   member: Omit<MemberHealth, 'remarks'>,
-  { foreign, leaderId }: { foreign: boolean; leaderId: string | undefined },
+  {
+    foreign,
+    leaderId,
+    jobWarnings,
+  }: { foreign: boolean; leaderId: string | undefined; jobWarnings: readonly string[] },
 ): string[] {
-  const { sample, daysLeft, lag, role, renewalFailure, snapshotFailure, notifyFailure } = member;
+  const { sample, daysLeft, lag, role, renewalFailure } = member;
   const remarks: string[] = [];
   if (sample.error !== undefined) remarks.push(sample.error);
   if (foreign) remarks.push(t`belongs to another cluster`);
@@ -33,8 +36,7 @@ export function listMemberWarnings(
     );
   if (renewalFailure !== undefined)
     remarks.push(t`its host fails to renew its certificates. ${renewalFailure} The doctor can tell why.`);
-  if (snapshotFailure !== undefined) remarks.push(t`its host saves no snapshots now. ${snapshotFailure}`);
-  if (notifyFailure !== undefined) remarks.push(t`its host could not write to you now. ${notifyFailure}`);
+  remarks.push(...jobWarnings);
   if (sample.failedAt !== undefined || foreign) return remarks;
   if (sample.alarms.length > 0) remarks.push(t`alarm ${sample.alarms.join(', ')}`);
   if (leaderId !== undefined && ![undefined, '0', leaderId].includes(sample.leaderId))
@@ -121,12 +123,9 @@ export function listClusterWarnings(
   if (unseen.length > 0) remarks.push(t`not looked at: ${unseen.join(', ')}`);
   const around = up.filter(({ sample }) => sample.viaSsh === true).map(({ name }) => name);
   if (around.length > 0) remarks.push(formatDetour(around));
-  if (options.snapshots?.unknown !== undefined)
-    remarks.push(t`whether the hosts save snapshots could not be checked: ${options.snapshots.unknown}`);
-  else if (options.notices?.unknown !== undefined)
-    remarks.push(t`whether the hosts could write to you could not be checked: ${options.notices.unknown}`);
-  if (options.snapshots?.copyFailure !== undefined)
-    remarks.push(t`no snapshot was copied elsewhere lately. ${options.snapshots.copyFailure}`);
+  const { features = [] } = options;
+  remarks.push(...features.flatMap(({ unchecked }) => unchecked ?? []).slice(0, 1));
+  remarks.push(...features.flatMap((feature) => feature.warnings ?? []));
   for (const { name, certificate } of options.extraCertificates ?? []) {
     if (members.some((member) => member.name === name)) continue;
     const days = countDaysLeft(certificate.notAfter, options.now);
@@ -147,14 +146,6 @@ export function formatReleaseWarning({ text, better, command }: ReleaseWarning, 
 /** Clients on this machine cannot use these members, which is no fault of the cluster. The doctor says the same. */
 export const formatDetour = (names: readonly string[]): string =>
   t`this machine has no way of its own to ${names.join(', ')}: looked at through SSH to the host`;
-
-/** One sentence for each scheduled task that has succeeded. */
-export const describeLastWorked = ({ snapshot, copy, notify, drill }: LastWorked = {}): string[] => [
-  ...(snapshot === undefined ? [] : [t`The hosts last saved the data at ${formatMoment(snapshot)}.`]),
-  ...(copy === undefined ? [] : [t`The newest copy elsewhere has the data of ${formatMoment(copy)}.`]),
-  ...(notify === undefined ? [] : [t`The hosts last looked after each other at ${formatMoment(notify)}.`]),
-  ...(drill === undefined ? [] : [t`It last passed a drill at ${formatMoment(drill)}.`]),
-];
 
 function versionRemarks(up: readonly MemberHealth[]): string[] {
   const byVersion = groupBy(

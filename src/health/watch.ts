@@ -12,11 +12,11 @@ import { Link } from './link.ts';
 import type {
   ClusterHealth,
   Endpoint,
+  FeatureCheck,
   HealthContext,
   HealthSource,
   RecordedCertificate,
   Sample,
-  TimerReport,
 } from './types.ts';
 
 export interface HealthSourceOptions
@@ -32,20 +32,13 @@ export interface HealthSourceOptions
 
   /** What was put on the members' hosts: peer and client certificates are not seen on the client port. */
   recorded?: readonly RecordedCertificate[];
-
-  /** Status of scheduled snapshots. Called with each sample. */
-  checkSnapshots?: () => Promise<TimerReport>;
-  /** Status of alerts. Called with each sample. */
-  checkNotices?: () => Promise<TimerReport>;
-
+  featureChecks?: readonly FeatureCheck[] | undefined;
   /** Keeps the size that the largest database has in use. @returns all that is known, the latest last */
   recordSize?: (bytes: number) => Promise<readonly SizeRecord[]>;
   /** What this computer's records add to a report. Called with each sample. */
   readRecords?: () => Promise<Pick<HealthContext, 'unfinished' | 'warnings'>>;
   /** Set if the profile limits clients, which takes etcd's authentication: the command that enables it. */
   enableLimits?: string;
-  /** When a drill last passed. Called with each sample. */
-  readDrill?: () => Promise<number | undefined>;
   onClose?: () => void;
 }
 
@@ -70,12 +63,10 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
   let current: Promise<ClusterHealth> | undefined;
 
   const lookAt = async (): Promise<ClusterHealth> => {
-    const [samples, snapshots, notices, records, drilledAt] = await Promise.all([
+    const [samples, features, records] = await Promise.all([
       sampleAll(links),
-      options.checkSnapshots?.(),
-      options.checkNotices?.(),
+      Promise.all(options.featureChecks?.map((check) => check()) ?? []),
       options.readRecords?.(),
-      options.readDrill?.(),
     ]);
     const newcomer = samples.some(
       ({ memberId }) => memberId !== undefined && !members?.some(({ id }) => id === memberId),
@@ -98,9 +89,7 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
         known: members,
         extraCertificates: options.recorded?.map(({ member, certificate }) => ({ name: member, certificate })),
         renewsOnHosts: options.renewsOnHosts,
-        snapshots,
-        notices,
-        drilledAt,
+        features,
         isThrowaway: options.isThrowaway,
         upgradeTo: options.upgradeTo,
         quotaBytes: options.quotaBytes,

@@ -2,38 +2,38 @@
 
 import type { HostFacts } from '../base/facts.ts';
 import { t } from '../base/language.ts';
-import { NOTIFY, RENEWAL, SNAPSHOTS } from '../etcd/host-timers.ts';
 import { toRootCommands } from '../hosts/service-commands.ts';
 import type { Profile } from '../profile/schema.ts';
 import { getRuntime } from '../runtimes/index.ts';
 import { getInit } from '../runtimes/init.ts';
 import type { Layout } from '../runtimes/layout.ts';
 import { warn } from './finding.ts';
+import { type JobPlan, listEnabledJobs } from './host-jobs.ts';
 import type { Check } from './preflight/check.ts';
 import { isSetUp, readLastResult } from './timer-result.ts';
 
 /** The member's service, and those of the timers that the profile asks for. */
-export function listBootServices({ snapshots, notify, ca }: Profile, layout: Layout): string[] {
+export function listBootServices(profile: Profile, layout: Layout, jobs: readonly JobPlan[]): string[] {
   if (layout.serviceName === undefined) return [];
-  const timers = [snapshots && SNAPSHOTS, notify && NOTIFY, ca.vault?.renewOnHosts && RENEWAL];
+  const timers = listEnabledJobs(profile, jobs).map((job) => job.timer);
   const { init } = getRuntime(layout);
-  return [layout.serviceName, ...timers.flatMap((timer) => (timer && init.getTimerService(timer)) || [])];
+  return [layout.serviceName, ...timers.flatMap((timer) => init.getTimerService(timer) ?? [])];
 }
 
 export const describeMissingStart = (host: string, services: string): string =>
   t`${host} does not start ${services} at boot.`;
 
 /** A timer that is not there yet, or whose setup failed, comes with this plan. */
-const isExpected = ({ files }: Pick<HostFacts, 'files'>, service: string): boolean => {
-  const timer = [SNAPSHOTS, NOTIFY, RENEWAL].find(({ unit }) => service === `${unit}.timer`);
+const isExpected = ({ files }: Pick<HostFacts, 'files'>, service: string, jobs: readonly JobPlan[]): boolean => {
+  const timer = jobs.map((job) => job.timer).find(({ unit }) => service === `${unit}.timer`);
   return timer !== undefined && !isSetUp(readLastResult(files[timer.result]?.content));
 };
 
 /** A replay corrects it; a renewal changes nothing but certificates. An adopted member gets its service by this plan. */
-export const checkBoot: Check = ({ input: { profile, allowed }, hosts }) =>
+export const checkBoot: Check = ({ input: { profile, allowed, jobs = [] }, hosts }) =>
   hosts.map(({ name, hasStarted, former, layout, facts, isControlPlane }) => {
-    const missing = listBootServices(profile, layout).filter(
-      (each) => facts.services[each]?.enabled === false && !isExpected(facts, each),
+    const missing = listBootServices(profile, layout, jobs).filter(
+      (each) => facts.services[each]?.enabled === false && !isExpected(facts, each, jobs),
     );
     if (!hasStarted || former || missing.length === 0) return [];
     const { enable } = getInit(facts.init);

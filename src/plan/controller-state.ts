@@ -45,24 +45,10 @@ export interface ControllerState {
   bootstrappedAt?: number;
 }
 
-/** What the journal of operations records. Restores, uninstalls and CA rotations have records of their own. */
-export type OperationKind =
-  | 'replay'
-  | 'revocation'
-  | 'alerts'
-  | 'renewal'
-  | 'restart'
-  | 'drill'
-  | 'defrag'
-  | 'keys'
-  | 'members'
-  | 'addresses'
-  /** Upgrades from the distribution's packages, and from release archives. */
-  | 'packages'
-  | 'release';
-
+/** An entry of the journal. Restores, uninstalls and CA rotations have records of their own. */
 export interface UnfinishedOperation {
-  kind: OperationKind;
+  /** `replay`, or one that a feature has registered. */
+  kind: string;
   /** Continues it. */
   command: string;
   /** Epoch milliseconds. */

@@ -27,12 +27,7 @@ export type RunEvent =
       sha256: string;
       verified: boolean;
     }
-  /** A drill has restored a snapshot on that host. `at`: when it was saved, ISO 8601; absent: just now. `verified`: it has the cluster's data. */
-  | { type: 'restored'; host: string; revision: number; at?: string; elapsedMs: number; verified: boolean }
-  /** A drill has stopped that member. `pauseMs`: the longest time for which a client could not write. */
-  | { type: 'outage'; host: string; pauseMs: number; writes: number }
-  /** Sizes of a member's database, in bytes. */
-  | { type: 'defragmented'; host: string; before: number; after: number }
+  | FeatureEvent
   /** Commands as they run and the lines they print, for the log pane; raw. */
   | { type: 'log'; host: string; stream: 'command' | 'stdout' | 'stderr'; line: string }
   /** One handshake or one write/read/delete of the proof. `from` is a member name or `controller`. */
@@ -51,5 +46,10 @@ export type RunEvent =
       elapsedMs: number;
       summary: string[];
     };
+
+/** The fields of events that only one feature sends, by type. The feature adds them with `declare module`. */
+// biome-ignore lint/suspicious/noEmptyInterface: only an interface can be extended from other modules
+export interface FeatureEvents {}
+type FeatureEvent = { [Type in keyof FeatureEvents]: { type: Type } & FeatureEvents[Type] }[keyof FeatureEvents];
 
 export type Emit = (event: RunEvent) => void;

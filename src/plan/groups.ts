@@ -3,6 +3,7 @@ import { formatCount, formatList } from '../base/format.ts';
 import { groupBy } from '../base/group.ts';
 import { t } from '../base/language.ts';
 import type { PreflightFinding } from './finding.ts';
+import { LAST_ROUND } from './host-jobs.ts';
 import type { Action } from './types.ts';
 
 /** A member's name, or "this machine" for the controller. */
@@ -14,7 +15,7 @@ export function groupAlikeActions(actions: readonly Action[]): Action[][] {
   for (const action of actions) {
     // In later rounds each member completes all its steps before the next one begins. Timers are set up on all hosts at once.
     const key =
-      (action.round ?? 1) > 1 && !['install-tools', 'host-snapshots', 'host-notify'].includes(action.kind)
+      (action.round ?? 1) > 1 && action.round !== LAST_ROUND && action.kind !== 'install-tools'
         ? action.id
         : `${action.kind} ${action.title}`;
     const same = groups.get(key) ?? [];

@@ -10,10 +10,7 @@ import { planConversion } from './adopted.ts';
 import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnToPackage } from './archive-actions.ts';
 import { type HostFiles, planHostFiles } from './files.ts';
 import { canStop, getServiceName, listConflictingFolders, mustStopFormer } from './foreign.ts';
-import { planHostNotices } from './host-notify.ts';
-import { withTools } from './host-packages.ts';
-import { planHostRenewal } from './host-renewal.ts';
-import { planHostSnapshots } from './host-snapshots.ts';
+import { planJobs } from './host-packages.ts';
 import type { OperationPlan } from './operation.ts';
 import { listWrittenFiles } from './restart.ts';
 import { describeServiceStop, planFormerStop, planMoveAside } from './retire.ts';
@@ -28,9 +25,7 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
     return [
       ...buildFilesAction(view, files),
       ...(isRunning(view) ? planStart(cluster, view, files) : []),
-      ...(renews === undefined
-        ? withTools(cluster, view, [...planHostSnapshots(cluster, view), ...planHostNotices(cluster, view)])
-        : []),
+      ...(renews === undefined ? planJobs(cluster, view) : []),
     ];
   const own = prepare?.(cluster, view) ?? { actions: [], restart: [] };
   const preparation = [
@@ -54,11 +49,7 @@ export function planHostActions(cluster: ClusterView, view: HostView, prepare: O
     ...preparation,
     ...planMeasurement(cluster, view),
     ...planStart(cluster, view, started),
-    ...withTools(cluster, view, [
-      ...planHostRenewal(cluster, view),
-      ...planHostSnapshots(cluster, view),
-      ...planHostNotices(cluster, view),
-    ]),
+    ...planJobs(cluster, view),
   ];
 }
 

@@ -1,6 +1,5 @@
 /** Everything that a plan is computed from. Pure data; nothing secret in it. */
 import type { HostFacts } from '../base/facts.ts';
-import type { HostTimerFiles } from '../etcd/host-timers.ts';
 import type { EtcdMember } from '../etcd/members.ts';
 import type { EtcdUsers } from '../etcd/users.ts';
 import type { Anchor, CertificateInfo } from '../pki/types.ts';
@@ -10,8 +9,13 @@ import type { Embedded } from '../runtimes/layout.ts';
 import type { Allowed } from './allowed.ts';
 import type { ControllerState } from './controller-state.ts';
 import type { PreflightFinding } from './finding.ts';
+import type { JournalKinds } from './journal-kinds.ts';
 
-export interface PlanInput {
+/** What the plan of one job reads, such as the files that hosts should have. Its feature adds the fields with `declare module`. */
+// biome-ignore lint/suspicious/noEmptyInterface: only an interface can be extended from other modules
+export interface JobInput {}
+
+export interface PlanInput extends JobInput {
   profile: Profile;
   /** The profile's name or path as the user typed it, for commands in messages. Default: its name. */
   profileName?: string;
@@ -20,19 +24,10 @@ export interface PlanInput {
   state: ControllerState;
   /** The CA; absent until something has to be signed, and for the cluster's own CA. */
   authority?: AuthorityFacts;
-  /** By member name: how the hosts renew their certificates by themselves; absent if the profile does not ask for it. */
-  hostRenewals?: Record<string, HostTimerFiles>;
-  /** By member name: how the hosts save the data by themselves; absent if the profile does not ask for it. */
-  hostSnapshots?: Record<string, HostTimerFiles>;
-  /** By member name: how the hosts write to the owner; absent if the profile does not ask for it. */
-  hostNotices?: Record<string, HostTimerFiles>;
-  /** SHA-256 of the new secret of the service for messages, if the user gave one. */
-  notifySecret?: string;
-  /** SHA-256 of what the hosts need to copy snapshots elsewhere, by path there. Absent: this computer does not have it. */
-  copySecrets?: Record<string, string>;
   /** Release archives; absent until a host needs one. */
   archives?: ArchivesFacts;
   allowed: Allowed;
+  journalKinds?: JournalKinds;
   /** A host that the profile no longer has, if it could be inspected. */
   retired?: { host: ProfileHost; facts: HostFacts };
   /** etcd's own users and roles are on. Known only for upgrades to another minor version. */

@@ -28,11 +28,8 @@ import { getArchiveSource } from './archive.ts';
 import { listBootServices } from './boot.ts';
 import type { ControllerState } from './controller-state.ts';
 import { ETC_HOSTS } from './etc-hosts.ts';
-import { COPY_SECRET_FILES, listCopyFiles } from './host-copies.ts';
-import { listNotifyFiles, SECRET_FILE } from './host-notify.ts';
+import { type JobPlan, listJobFiles, listJobSecrets } from './host-jobs.ts';
 import { listToolPaths } from './host-packages.ts';
-import { LOGIN_FILE, listRenewalFiles } from './host-renewal.ts';
-import { listSnapshotFiles } from './host-snapshots.ts';
 import { getVersionLink, listReplacedFolders } from './replaced-keys.ts';
 import { canNeedRequests, getPendingKeyPath } from './requests.ts';
 
@@ -44,10 +41,11 @@ export const listFactQuestions = (
   profile: Profile,
   embedded?: Embedded,
   state?: Pick<ControllerState, 'adopted' | 'issued'>,
+  jobs: readonly JobPlan[] = [],
 ): Map<string, FactQuestions> =>
   new Map(
     profile.hosts.map((host) => {
-      const questions = listQuestions(profile, listPossibleLayouts(profile, host, embedded));
+      const questions = listQuestions(profile, listPossibleLayouts(profile, host, embedded), jobs);
       return [
         host.name,
         {
@@ -65,7 +63,7 @@ export const listFactQuestions = (
     }),
   );
 
-function listQuestions(profile: Profile, layouts: readonly Layout[]): FactQuestions {
+function listQuestions(profile: Profile, layouts: readonly Layout[], jobs: readonly JobPlan[]): FactQuestions {
   const each = (pick: (layout: Layout) => readonly (string | undefined)[]): string[] => [
     ...new Set(layouts.flatMap(pick).filter((path) => path !== undefined)),
   ];
@@ -89,26 +87,17 @@ function listQuestions(profile: Profile, layouts: readonly Layout[]): FactQuesti
       ...(names.length > 0 ? [ETC_HOSTS] : []),
       ...(fromArchive ? listChecksumFiles(profile) : []),
       ...(onHost ? [OLD_ADDRESSES_FILE, ...each((layout) => [getRestoredMark(layout)])] : []),
-      ...(onHost
-        ? [
-            ...listRenewalFiles(profile),
-            ...listSnapshotFiles(profile),
-            ...listCopyFiles(profile),
-            ...listNotifyFiles(profile),
-          ]
-        : []),
+      ...(onHost ? listJobFiles(profile, jobs) : []),
     ],
     paths: [
-      ...(onHost ? listToolPaths(profile) : []),
+      ...(onHost ? listToolPaths(profile, jobs) : []),
       ...(fromArchive ? [CURRENT, ...PROGRAMS.map(getProgramLink)] : []),
       ...(onHost ? each((layout) => [getVersionLink(layout)]) : []),
     ],
     ...(onHost && { replaced: each((layout) => listReplacedFolders(layout, profile.name)) }),
     secrets: each((layout) => [
       ...Object.values(layout.certificates).map(({ key }) => key),
-      ...(profile.ca.vault?.renewOnHosts ? [LOGIN_FILE] : []),
-      ...(profile.notify ? [SECRET_FILE] : []),
-      ...(profile.snapshots?.copies ? COPY_SECRET_FILES : []),
+      ...listJobSecrets(profile, jobs),
       ...(canNeedRequests(profile) ? pairs.map((id) => getPendingKeyPath(layout, { id })) : []),
     ]),
     publicKeys: true,
@@ -123,7 +112,7 @@ function listQuestions(profile: Profile, layouts: readonly Layout[]): FactQuesti
     names,
     // For the source addresses that its peers will see.
     ...(onHost && { routes: unique(profile.hosts.map(({ address }) => address)) }),
-    services: each((layout) => listBootServices(profile, layout)),
+    services: each((layout) => listBootServices(profile, layout, jobs)),
     ...(needsProgram && (profile.etcd.install ?? 'package') === 'package' && { installs: true as const }),
   };
 }

@@ -163,7 +163,7 @@ const formatOwner = (owner?: string, group?: string): string =>
 export const toPlanJson = ({ cluster, state, actions, findings, resolved, waiting }: Plan) => ({
   cluster,
   state,
-  actions,
+  actions: actions.map(({ column: _, ...action }) => action),
   findings,
   resolved,
   ...(waiting && { waiting }),

@@ -1,7 +1,6 @@
 /** The plan of a run: its ordered actions. Pure data without secrets. */
 
 import type { InitName } from '../base/facts.ts';
-import type { HostTimerFiles } from '../etcd/host-timers.ts';
 import type { PackageManager } from '../etcd/packages.ts';
 import type { Anchor, LeafSpec } from '../pki/types.ts';
 import type { ReleasedArch } from '../profile/releases.ts';
@@ -50,6 +49,8 @@ interface ActionBase {
   commands: string[];
   /** Actions of a round begin when those of lower rounds are done and the cluster is healthy. Default: 1, the only round of most plans. */
   round?: number;
+  /** Its column on the run screen, for a feature's own kinds. Default: `prepare`. Not part of the JSON. */
+  column?: 'ca' | 'start';
 }
 
 export type Action = ActionBase &
@@ -140,12 +141,6 @@ export type Action = ActionBase &
         /** Stops the member before the files are written. Its start is a separate action. */
         whileStopped?: true;
       }
-    /** Root's files for the renewal by the host itself; the login is added when they are written. */
-    | ({ kind: 'host-renewal' } & HostTimerFiles)
-    /** Root's files by which the host saves its member's data. */
-    | ({ kind: 'host-snapshots' } & HostTimerFiles)
-    /** Root's files by which the host writes to the owner; the service's secret is added when they are written. */
-    | ({ kind: 'host-notify' } & HostTimerFiles)
     | ({ kind: 'start' } & Upgrade)
     /** Restarts one member of a running cluster, with checks of quorum and health before and after. */
     | ({ kind: 'restart'; wasRunning: boolean } & Upgrade)

@@ -1,34 +1,13 @@
 /** Names unfinished operations and the commands that continue them. Pure, and light because `health` loads it. */
 
-import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { nameProgram } from '../base/program-name.ts';
 import { findListed } from '../etcd/members.ts';
 import { formatMoment } from '../etcd/snapshot-file.ts';
-import type { ControllerState, OperationKind, UnfinishedOperation } from './controller-state.ts';
+import type { ControllerState } from './controller-state.ts';
 import { type PreflightFinding, stop, warn } from './finding.ts';
+import { getJournalKind, type JournalKinds } from './journal-kinds.ts';
 import type { Check } from './preflight/check.ts';
-
-/** A run that is still going on in another terminal has a record, too, so no text claims that it was interrupted. */
-const DESCRIPTIONS: Record<OperationKind, (operation: UnfinishedOperation) => string> = {
-  replay: () => t`Applying the profile has not finished.`,
-  revocation: ({ decided }) =>
-    t`Revoking the certificates of ${decided.client} has not finished: some members may still accept them.`,
-  alerts: () => t`Changing the alert settings has not finished.`,
-  renewal: () => t`Renewing the certificates has not finished.`,
-  restart: () => t`The rolling restart has not finished.`,
-  drill: () => t`The drill has not finished.`,
-  defrag: () => t`Defragmentation has not finished.`,
-  keys: () => t`Restoring keys from a snapshot has not finished.`,
-  members: ({ members }) => t`The membership change has not finished: ${formatList(members)}.`,
-  addresses: () => t`Changing the members’ addresses has not finished.`,
-  packages: () => t`The etcd upgrade has not finished.`,
-  release: () => t`The etcd upgrade has not finished.`,
-};
-
-/** A later version may have recorded a kind that this one does not know. */
-const describeOperation = (operation: UnfinishedOperation): string =>
-  (DESCRIPTIONS[operation.kind] ?? DESCRIPTIONS.replay)(operation);
 
 export interface Unfinished {
   what: string;
@@ -52,13 +31,13 @@ function describeRestore({ restore, resolved }: Records, profileArg: string): Un
 }
 
 /** @param profileArg the profile as the user typed it, quoted */
-export function listUnfinished(records: Records, profileArg: string): Unfinished[] {
+export function listUnfinished(records: Records, profileArg: string, kinds?: JournalKinds): Unfinished[] {
   const { operations = [], restore, uninstall, rotation } = records;
   // These block all other commands, and end the other operations with them.
   if (uninstall !== undefined) return [{ what: t`Uninstalling the cluster has not finished.`, command: uninstall }];
   if (restore?.exchanges) return describeRestore(records, profileArg);
   return [
-    ...operations.map((each) => ({ what: describeOperation(each), command: each.command })),
+    ...operations.map((each) => ({ what: getJournalKind(each, kinds).describe(each), command: each.command })),
     ...describeRestore(records, profileArg),
     ...(rotation && !rotation.verified
       ? [{ what: t`Rotating the CA has not finished.`, command: `etcd-wizard certs rotate-ca ${profileArg}` }]
@@ -69,13 +48,8 @@ export function listUnfinished(records: Records, profileArg: string): Unfinished
 export const formatUnfinished = ({ what, command }: Unfinished): string =>
   t`${what} To continue: ${nameProgram(command)}`;
 
-const MEMBERS = 'members-unfinished';
-const FINDING_IDS: Partial<Record<OperationKind, string>> = {
-  members: MEMBERS,
-  addresses: MEMBERS,
-  packages: 'upgrade-unfinished',
-  release: 'upgrade-unfinished',
-};
+/** A finding that explains all others that stop the plan. */
+const MEMBERS_UNFINISHED = 'members-unfinished';
 
 const formatStart = (begunAt: number): string => t`It was started at ${formatMoment(new Date(begunAt))}.`;
 
@@ -99,18 +73,16 @@ export const checkUnfinishedRemoval: Check = ({ input: { state } }) =>
         remedy: [t`Go on with it. If a host is gone for good, take it out of the profile first:`, state.uninstall],
       });
 
-export const checkUnfinishedOperations: Check = ({ input: { state, allowed }, profileArg }) => {
+export const checkUnfinishedOperations: Check = ({ input: { state, allowed, journalKinds }, profileArg }) => {
   if (allowed.interrupts) return [];
   const { operations = [], restore } = state;
   const warnOf = (id: string, members: string[], begunAt: number, { what, command }: Unfinished) =>
     warn(id, members, { what, why: formatStart(begunAt), remedy: [t`To continue:`, command] });
   return [
-    operations.map((each) =>
-      warnOf(FINDING_IDS[each.kind] ?? 'operation-unfinished', each.members, each.begunAt, {
-        what: describeOperation(each),
-        command: each.command,
-      }),
-    ),
+    operations.map((each) => {
+      const { findingId = 'operation-unfinished', describe } = getJournalKind(each, journalKinds);
+      return warnOf(findingId, each.members, each.begunAt, { what: describe(each), command: each.command });
+    }),
     restore &&
       describeRestore(state, profileArg).map((each) => warnOf('operation-unfinished', [], restore.begunAt, each)),
   ];
@@ -137,7 +109,7 @@ export const checkLearners: Check = ({ input: { state, allowed, observed }, host
  * only the command that goes on is left.
  */
 export function keepUnfinished(findings: PreflightFinding[]): PreflightFinding[] {
-  const open = findings.filter(({ id }) => id === MEMBERS);
+  const open = findings.filter(({ id }) => id === MEMBERS_UNFINISHED);
   if (open.length === 0 || findings.every(({ severity }) => severity !== 'stop')) return findings;
   return open.map((each) => ({ ...each, severity: 'stop' }));
 }

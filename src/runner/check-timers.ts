@@ -1,17 +1,11 @@
-/** Asks the hosts over SSH, without prompts and now and then only, how the work goes that they do by themselves. */
+/** Polls the results of a job that hosts run on a timer, over SSH and without prompts. */
 
 import { asWizardError } from '../base/errors.ts';
 import { t } from '../base/language.ts';
 import { unlessAborted } from '../base/parallel.ts';
-import { COPIES, type HostTimer, NOTIFY, SNAPSHOTS } from '../etcd/host-timers.ts';
-import type { TimerReport } from '../health/types.ts';
+import type { HostTimer } from '../etcd/host-timers.ts';
 import type { Transport } from '../hosts/transport.ts';
-import { findCopyFailure, findNewestCopy, readCopyResult } from '../plan/copy-failure.ts';
-import { findSilence } from '../plan/silence.ts';
-import { findSnapshotFailure, readHostSnapshot } from '../plan/snapshot-failure.ts';
-import { readLastResult } from '../plan/timer-result.ts';
 import type { Profile } from '../profile/schema.ts';
-import type { SnapshotSettings } from '../profile/snapshots-schema.ts';
 
 /** Milliseconds between two readings, shorter while something is wrong, and for the first one: a host that is off must not delay the first sample for long. */
 const LIMITS = { interval: 10 * 60_000, retry: 60_000, first: 4000 };
@@ -30,73 +24,36 @@ export async function readTimerResult(
   return stdout.toString();
 }
 
-type Connections = { open(name: string): Promise<Transport> };
-
-export const createSnapshotCheck = (
-  profile: Pick<Profile, 'hosts'>,
-  settings: SnapshotSettings,
-  connections: Connections,
-  limits = LIMITS,
-): (() => Promise<TimerReport>) =>
-  createCheck(profile, connections, limits, {
-    timer: SNAPSHOTS,
-    findFailure: (result, now) => findSnapshotFailure(result, settings, now),
-    findLast: (result) => readHostSnapshot(result)?.at,
-    ...(settings.copies && {
-      more: [COPIES.result],
-      summarize: (results, now) => judgeCopies(results, settings, now, profile.hosts.length),
-    }),
-  });
-
-/** Of all hosts together: one of them copies. */
-function judgeCopies(
-  results: ReadonlyMap<string, string>,
-  settings: SnapshotSettings,
-  now: number,
-  hosts: number,
-): Pick<TimerReport, 'copiedAt' | 'copyFailure'> {
-  const copies = new Map(
-    [...results].flatMap(([host, text]) => {
-      const result = readCopyResult(text);
-      return result === undefined ? [] : [[host, result] as const];
-    }),
-  );
-  const copiedAt = findNewestCopy(copies.values());
-  const copyFailure = results.size === 0 ? undefined : findCopyFailure(copies, settings, now, hosts);
-  return { ...(copiedAt !== undefined && { copiedAt }), ...(copyFailure !== undefined && { copyFailure }) };
+export interface Connections {
+  open(name: string): Promise<Transport>;
 }
 
-export const createNotifyCheck = (
-  profile: Pick<Profile, 'hosts'>,
-  connections: Connections,
-  limits = LIMITS,
-): (() => Promise<TimerReport>) =>
-  createCheck(profile, connections, limits, {
-    timer: NOTIFY,
-    findFailure: findSilence,
-    findLast(result) {
-      const last = readLastResult(result);
-      return last?.state === 'ok' ? last.at : undefined;
-    },
-  });
-
-interface Work {
+interface TimerCheck {
   timer: HostTimer;
-  /** @returns why it does not go as it should */
-  findFailure(result: string, now: number): string | undefined;
-  /** @returns when it last worked, epoch milliseconds */
-  findLast(result: string): number | undefined;
-  /** Further files of results. */
+  /** Further result files to read. */
   more?: string[];
-  /** What all hosts have done together. */
-  summarize?(results: ReadonlyMap<string, string>, now: number): Partial<TimerReport>;
+  /** @returns why the job fails on a host */
+  findFailure(result: string, now: number): string | undefined;
+  /** @returns when it last worked there, epoch milliseconds */
+  findLast(result: string): number | undefined;
 }
 
-function createCheck(
+export interface TimerReport {
+  /** By member name: what its host reported. */
+  results: ReadonlyMap<string, string>;
+  /** By member name: why the job fails there. */
+  failures: ReadonlyMap<string, string>;
+  /** When it last worked on any host, epoch milliseconds. */
+  lastAt?: number;
+  /** Why no host could be asked. */
+  unknown?: string;
+}
+
+export function createTimerCheck(
   { hosts }: Pick<Profile, 'hosts'>,
   connections: Connections,
-  limits: typeof LIMITS,
-  { timer, findFailure, findLast, more = [], summarize }: Work,
+  { timer, findFailure, findLast, more = [] }: TimerCheck,
+  limits = LIMITS,
 ): () => Promise<TimerReport> {
   const results = new Map<string, string>();
   let problem: string | undefined;
@@ -123,7 +80,7 @@ function createCheck(
     isWell = failures.length === 0 && results.size === hosts.length;
     const worked = [...results.values()].flatMap((result) => findLast(result) ?? []);
     return {
-      ...summarize?.(results, now),
+      results,
       failures: new Map(failures),
       ...(worked.length > 0 && { lastAt: Math.max(...worked) }),
       ...(results.size === 0 && problem !== undefined && { unknown: problem }),

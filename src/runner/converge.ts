@@ -6,10 +6,10 @@ import { createCaSource } from '../ca/source.ts';
 import type { VaultSecrets } from '../ca/vault/secrets.ts';
 import { createMemberService } from '../engine/apply/member-service.ts';
 import { type ConvergeResult, converge } from '../engine/converge.ts';
+import type { JobSecrets } from '../engine/options.ts';
 import { type ConvergeOptions, REPLAY } from '../engine/options.ts';
 import type { CommandIo, Secrets } from '../frontends/io.ts';
 import { getArchiveSource } from '../plan/archive.ts';
-import { pickCopySecrets } from '../plan/host-copies.ts';
 import type { RunContext } from '../plan/interaction.ts';
 import { withSigningCa } from '../plan/rotation.ts';
 import type { ProfileFile } from '../profile/schema.ts';
@@ -21,12 +21,8 @@ import { type AccessOptions, buildConnectOptions } from './connect-options.ts';
 
 /** A run as it is asked for: a replay, unless it names another operation. */
 export interface ConvergeRequest
-  extends Partial<
-    Pick<
-      ConvergeOptions,
-      'operation' | 'dryRun' | 'takeOver' | 'newCaPassphrase' | 'notifySecret' | 'copySecrets' | 'onPlanned'
-    >
-  > {
+  extends Partial<Pick<ConvergeOptions, 'operation' | 'dryRun' | 'takeOver' | 'newCaPassphrase' | 'onPlanned'>>,
+    JobSecrets {
   profile: LoadedProfile;
   /** As typed by the user. */
   profileName: string;
@@ -48,11 +44,9 @@ export async function convergeOverSsh(
   const state = new ClusterState(io.paths.state, request.profile.profile.name);
   const operation = (await request.operation?.open?.(state)) ?? request.operation ?? REPLAY;
   const profile = withSigningCa(request.profile.profile, await state.cas.rotation());
-  const { copies } = profile.snapshots ?? {};
-  const copySecrets = copies && (request.copySecrets ?? (await state.copies.read()));
-  // Some hosts may still have the secret that an interrupted `notify` was to replace.
-  const continuesAlerts = (await state.operations.read()).some(({ kind }) => kind === 'alerts');
-  const notifySecret = request.notifySecret ?? (continuesAlerts ? await state.notifySecret.read(profile) : undefined);
+  const jobs = (await io.features?.loadJobs()) ?? [];
+  const secrets: JobSecrets = {};
+  for (const job of jobs) Object.assign(secrets, await job.loadSecrets?.(profile, state, request));
   const archives =
     profile.etcd.archives.length > 0
       ? (await import('../engine/archive/source.ts')).createArchiveSource({
@@ -73,8 +67,9 @@ export async function convergeOverSsh(
     state,
     ...run,
     ...(archives && { archives }),
-    ...(notifySecret !== undefined && { notifySecret }),
-    ...(copySecrets && { copySecrets: pickCopySecrets(copies.to, copySecrets) }),
+    jobs,
+    journalKinds: io.features?.journalKinds,
+    ...secrets,
     waitsForCertificates: io.interactive && !io.flags.json,
     connect: () =>
       openTransports([...profile.hosts, ...(operation.formerHost ? [operation.formerHost] : [])], {

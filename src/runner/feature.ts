@@ -2,11 +2,14 @@
 import type { ClusterAction } from '../../components/actions.ts';
 import type { OperationKind, OperationOf } from '../../components/operations.ts';
 import type { AppServices } from '../../components/services.ts';
-import type { CommandIo } from '../frontends/io.ts';
+import type { HostJob } from '../engine/options.ts';
+import type { CommandIo, HealthAccess } from '../frontends/io.ts';
 import type { PlainMenuEntry } from '../frontends/plain/menu.ts';
 import type { Prompter } from '../frontends/plain/prompter.ts';
 import type { RunEnd } from '../frontends/run-types.ts';
+import type { FeatureCheck } from '../health/types.ts';
 import type { RunContext } from '../plan/interaction.ts';
+import type { JournalKinds } from '../plan/journal-kinds.ts';
 import type { CliCommand } from './cli-command.ts';
 
 /** Loaded at every start, so it imports its work lazily. */
@@ -17,6 +20,12 @@ export interface Feature {
   menu?: readonly MenuItem[];
   /** What the app's screens can start. */
   operations?: { [Kind in OperationKind]?: OperationHandler<OperationOf<Kind>> };
+  /** The kinds of entries that its unfinished operations leave in the journal. */
+  journal?: JournalKinds;
+  /** What it has the hosts do on a timer. Every plan includes it. */
+  loadJob?(): Promise<HostJob>;
+  /** Its part of a saved cluster's health report; undefined if it has none for this profile. */
+  createHealthCheck?(access: HealthAccess): Promise<FeatureCheck | undefined>;
 }
 
 export interface MenuItem extends ClusterAction {

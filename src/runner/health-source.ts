@@ -44,8 +44,6 @@ export async function openProfileHealth(
     return certificate && profile.hosts.some(({ name }) => name === member) ? [{ member, use, certificate }] : [];
   });
   const tunnels = new SshTunnels(io, profile);
-  const { snapshots, notify } = profile;
-  const checks = snapshots || notify ? await import('./check-timers.ts') : undefined;
   const source = createHealthSource({
     title: profile.name,
     endpoints: listMembers(profile).map(({ name, clientUrl }) => ({ name, url: clientUrl })),
@@ -54,15 +52,13 @@ export async function openProfileHealth(
     recorded,
     renewsOnHosts: profile.ca.vault?.renewOnHosts,
     dialers: new Map(listMembers(profile).map((member) => [member.name, tunnels.dialer(member)])),
-    ...(snapshots && { checkSnapshots: checks?.createSnapshotCheck(profile, snapshots, tunnels) }),
-    ...(notify && { checkNotices: checks?.createNotifyCheck(profile, tunnels) }),
+    featureChecks: await io.features?.createHealthChecks({ profile, state, connections: tunnels, throttle }),
     upgradeTo: (version) => formatUpgradeCommand(profile, profileArg, version),
     quotaBytes: getQuota(profile.etcd.extraArgs),
     recordSize: createSizeRecorder(state.folder),
     // Damaged records keep no member from being asked.
-    readRecords: nowAndThen(() => readRecords(state, profile, profileArg).catch(() => ({}))),
+    readRecords: throttle(() => readRecords(io, state, profile, profileArg).catch(() => ({}))),
     ...(hasLimitedClients(profile) && { enableLimits: nameProgram(`etcd-wizard replay ${profileArg}`) }),
-    readDrill: nowAndThen(() => state.lastDrill.read()),
     onClose: () => void tunnels.close(),
   });
   return {
@@ -75,15 +71,18 @@ export async function openProfileHealth(
   };
 }
 
-async function readRecords(state: ClusterState, profile: Profile, profileArg: string) {
+async function readRecords(io: CommandIo, state: ClusterState, profile: Profile, profileArg: string) {
   const outdated = await describeOutdatedPack(state, profile, profileArg);
-  return { unfinished: listUnfinished(await state.read(), profileArg), warnings: outdated ? [outdated] : [] };
+  return {
+    unfinished: listUnfinished(await state.read(), profileArg, io.features?.journalKinds),
+    warnings: outdated ? [outdated] : [],
+  };
 }
 
 /** Only a run in another window changes these files, and reading them with each sample takes longer than the sample’s own work. */
 const READ_AGAIN_MS = 5000;
 
-function nowAndThen<T>(read: () => Promise<T>): () => Promise<T> {
+function throttle<T>(read: () => Promise<T>): () => Promise<T> {
   let last: { at: number; result: Promise<T> } | undefined;
   return () => {
     const now = performance.now();

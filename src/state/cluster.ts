@@ -19,7 +19,6 @@ import { ClientLog } from './client-log.ts';
 import { ClientBundles } from './clients.ts';
 import { CopySecretFiles } from './copies.ts';
 import { appendLine, prepareFolder, readIfExists, readJson, writeAtomic, writeJson } from './files.ts';
-import { LastDrill } from './last-drill.ts';
 import { LastHealthy } from './last-healthy.ts';
 import { NotifySecret } from './notify-secret.ts';
 import { OperationsFile } from './operations.ts';
@@ -68,7 +67,6 @@ export class ClusterState {
   readonly operations: OperationsFile;
   readonly acceptedWarnings: AcceptedWarnings;
   readonly lastHealthy: LastHealthy;
-  readonly lastDrill: LastDrill;
   readonly copies: CopySecretFiles;
   readonly notifySecret: NotifySecret;
   /** Planned as if it had been recorded, which happens when the plan is accepted. */
@@ -83,7 +81,6 @@ export class ClusterState {
     this.clientLog = new ClientLog(this.#path('issued-clients.ndjson'));
     this.operations = new OperationsFile(this.#path('operations.json'));
     this.acceptedWarnings = new AcceptedWarnings(this.#path('accepted-warnings.json'));
-    this.lastDrill = new LastDrill(this.#path('last-drill.json'));
     this.lastHealthy = new LastHealthy(this.#path('last-healthy.json'));
     this.copies = new CopySecretFiles(this.folder);
     this.notifySecret = new NotifySecret(this.folder);

@@ -27,11 +27,10 @@ describe('the health pane', () => {
     expect(renderHealthTitle(view({ cells: 60 }))).toHaveLength(2);
   });
 
-  test('shows when snapshots, messages and a drill last worked', () => {
-    const [snapshot, drill] = [Date.UTC(2026, 11, 22, 3), Date.UTC(2026, 11, 20, 3)];
-    const health = fakeHealth([fakeMember('pi1')], { lastWorked: { snapshot, drill } });
+  test('shows when precautions last worked', () => {
+    const health = fakeHealth([fakeMember('pi1')], { lastWorkedLines: ['It last saved.', 'It last copied.'] });
     const text = joinRows(bodyOf(view({}, health))).replaceAll(/\s+/g, ' ');
-    expect(text).toMatch(/The hosts last saved the data at 2026-12-2\d \d\d:\d\d UTC\. .*passed a drill at 2026-12-/);
+    expect(text).toContain('It last saved. It last copied.');
     expect(joinRows(bodyOf(view()))).not.toContain('last');
   });
 

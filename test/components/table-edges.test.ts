@@ -24,6 +24,7 @@ import { renderClusters, renderSelectedCluster, type SavedCluster } from '../../
 import { renderMember } from '../../components/screens/member-lines.ts';
 import { renderEntries } from '../../components/screens/menu-screen.tsx';
 import { flatten } from '../../src/base/nested.ts';
+import { formatMoment } from '../../src/base/time.ts';
 import type { ProfileStatus } from '../../src/health/status.ts';
 import type { ClusterHealth, MemberHealth } from '../../src/health/types.ts';
 import type { CertificateInfo } from '../../src/pki/types.ts';
@@ -42,7 +43,7 @@ test('the health pane is as in the file', async () => {
   const title = (cells: number) => renderHealthTitle(view(ONE, cells));
   const body = (health: ClusterHealth, cells: number) => renderHealthBody(view(health, cells));
   const member = fakeMember(fill(22), { lag: 1, daysLeft: 0 });
-  const worked = { ...ONE, lastWorked: { snapshot: NOW } };
+  const worked = { ...ONE, lastWorkedLines: [`The hosts last saved the data at ${formatMoment(NOW)}.`] };
   await expect(
     joinCases({
       'before the first sample': [renderHealthTitle(view(undefined, 80)), renderHealthBody(view(undefined, 80))],

@@ -15,6 +15,7 @@ import { RequestHome } from '../features/request-home.ts';
 import { serveChanging } from '../health/changing-members.ts';
 import { makeAuthority } from '../health/cluster.ts';
 import { ca } from '../plan/external-ca.ts';
+import { JOBS } from '../plan/fixtures.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
 import { formatEmptyReport } from './empty-report.ts';
 
@@ -37,7 +38,7 @@ async function prepare(plan: object, { changes, signs, member, ...more }: Given 
   const replace = ({ input }: { input: PlanInput }) => inputs.push(input) && { findings: [], actions: [], ...plan };
   const options = {
     profile: profileOf({ hosts: [{ name: 'm1', address: '127.0.0.1', clientPort: server?.port }], ...changes }),
-    ...{ state, signal, takeOver: [], now: () => 0, operation: { allowed: {}, plan: { replace } } },
+    ...{ state, signal, jobs: JOBS, takeOver: [], now: () => 0, operation: { allowed: {}, plan: { replace } } },
     archives: {
       examine: async (needed: Map<string, string[]>) => examined.push(...needed) && { found: {}, findings: [] },
     },
@@ -173,7 +174,7 @@ it.each([true, false])('hosts that renew from Vault get its CA if the profile na
   const inputs: PlanInput[] = [];
   const options = {
     // No ports are dialled for an embedded cluster.
-    ...{ profile, state, signal, takeOver: [], now: () => 0, emit() {}, embedded: { root: '/embedded' } },
+    ...{ profile, state, signal, jobs: JOBS, takeOver: [], now: () => 0, emit() {}, embedded: { root: '/embedded' } },
     operation: { allowed: {}, plan: { replace: () => ({ findings: [], actions: [] }) } },
     onPlanned: (input: PlanInput) => inputs.push(input),
   };

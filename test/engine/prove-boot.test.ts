@@ -7,6 +7,7 @@ import { verifyBoot } from '../../src/engine/prove-boot.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { profileOf } from '../etcd/fixtures.ts';
+import { JOBS } from '../plan/fixtures.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
 
 interface Host {
@@ -29,7 +30,7 @@ async function verify({ init, privilege = 'sudo', prints = '', former }: Host, p
     asked.push(...args);
     return { stdout: prints };
   });
-  const options = { profile: profileOf(profile), state, signal: new AbortController().signal };
+  const options = { profile: profileOf(profile), state, jobs: JOBS, signal: new AbortController().signal };
   const transports = new Map([['pi2', Object.assign(host, { init, privilege })]]);
   const error = await verifyBoot(options, transports).then(
     () => undefined,

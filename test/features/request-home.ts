@@ -3,6 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { beforeEach } from 'vitest';
 import type { ConvergeResult } from '../../src/engine/converge.ts';
+import { FEATURE_HOOKS } from '../../src/features/index.ts';
 import type { CommandIo } from '../../src/frontends/io.ts';
 import type { Interaction, RunContext } from '../../src/plan/interaction.ts';
 import { type LoadedProfile, openProfile } from '../../src/profile/store.ts';
@@ -33,6 +34,7 @@ export class RequestHome extends Home {
       environment: { HOME: this.path },
       paths: this.paths,
       secrets: {},
+      features: FEATURE_HOOKS,
       flags: {},
       signal: new AbortController().signal,
       ...more,

@@ -1,7 +1,5 @@
 /** Operations that add little to a run. */
 import { expect, it } from 'vitest';
-import { DRILL } from '../../src/features/drill/plan.ts';
-import { buildRequest as buildDrill } from '../../src/features/drill/run.ts';
 import { buildRequest as buildSettings } from '../../src/features/replay/settings.ts';
 import { buildRequest as buildRestart, RESTART } from '../../src/features/restart/run.ts';
 import type { ProfileFile } from '../../src/profile/schema.ts';
@@ -15,16 +13,6 @@ it('a restart changes nothing else, and begins anew when it is run again', async
   const { operation } = await buildRestart(home.io(), await home.load(), 'a b', {});
   const [command, journal] = ["etcd-wizard restart 'a b'", { kind: 'restart' }];
   expect(operation).toEqual({ command, beginsAnew: true, journal, allowed, plan: RESTART });
-});
-
-it('a drill reports what its steps have found, and records its time', async () => {
-  const { operation, profile } = await buildDrill(home.io(), await home.load(), 'lab', {});
-  expect(operation).toMatchObject({ command: 'etcd-wizard drill lab', allowed, plan: DRILL });
-  const source = { inspect: async () => ({ signs: 'requests', findings: [] }) };
-  const run = { profile: profile.profile, state: home.state, source, now: () => 5000 } as never;
-  await operation?.steps?.['drill-renewal']?.(run, { host: 'controller' } as never);
-  expect(home.format(await operation?.conclude?.(run, {} as never))).toMatchSnapshot();
-  expect(await home.state.lastDrill.read()).toBe(5000);
 });
 
 it('settings are planned as they will be saved, if they go together', async () => {
@@ -41,7 +29,7 @@ it('settings are planned as they will be saved, if they go together', async () =
 });
 
 it('every request names its profile as the user did', async () => {
-  for (const build of [buildRestart, buildDrill, buildSettings]) {
+  for (const build of [buildRestart, buildSettings]) {
     const request = await build(home.io(), await home.load(), './a b', { apply: (file: ProfileFile) => file });
     expect(request.profileName).toBe('./a b');
   }

@@ -4,7 +4,6 @@ import type { HostFacts } from '../../src/base/facts.ts';
 import type { Remediation } from '../../src/doctor/fix/remediation.ts';
 import { NOTIFY, SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import { DRILL } from '../../src/features/drill/plan.ts';
-import { formatReport } from '../../src/features/drill/run.ts';
 import { createFix } from '../../src/features/replay/repair.ts';
 import { RESTART } from '../../src/features/restart/run.ts';
 import { createRestore, type RestoreRequest } from '../../src/features/snapshots/restore/operation.ts';
@@ -171,26 +170,4 @@ const PLANS: Readonly<Record<string, () => Plan>> = {
 it('operations tell what the file has', async () => {
   const texts = Object.entries(PLANS).map(([title, make]) => [`=== ${title}`, ...formatPlan(make()), ''].join('\n'));
   await expect(texts.join('\n')).toMatchFileSnapshot('warnings.txt');
-});
-
-it('a drill reports what it has shown, with the shortest of breaks', () => {
-  const outage = { host: 'pi2', count: 1, lost: 0, pauseMs: 49 };
-  const restored = { host: 'pi2', revision: 7, elapsedMs: 1250, comparison: 'unknown' as const };
-  expect(formatReport({ renewal: 'by-hand', restores: [restored], outages: [outage] })).toEqual([
-    'The drill has proved:',
-    '  Certificates: an external CA signs them, which cannot be tried out.',
-    '  pi2 can restore the data: revision 7, in 1.3 s.',
-    '    Not compared with the cluster, which has no checksum for that revision. This is normal after a compaction.',
-    '  Without pi2 a client could not write for 0.0 s.',
-    '  1 key written meanwhile, none was lost.',
-  ]);
-  const saved = { ...restored, at: Date.UTC(2026, 0, 2) };
-  const [, renewal, snapshot, ...more] = formatReport({
-    renewal: 'works',
-    restores: [saved],
-    outages: [outage, outage],
-  });
-  expect(renewal).toBe('  All certificates can be renewed.');
-  expect(snapshot).toMatch(/^ {2}pi2 can restore its snapshot of .*2026.*: revision 7, in 1\.3 s\.$/);
-  expect(more.at(-1)).toBe('  2 keys written meanwhile, none was lost.');
 });

@@ -4,7 +4,6 @@ import { formatHealth } from '../../src/frontends/text.ts';
 import { evaluateHealth } from '../../src/health/evaluate.ts';
 import type { ClusterHealth, HealthContext, Sample } from '../../src/health/types.ts';
 import { listWaitReasons } from '../../src/health/wait.ts';
-import { describeLastWorked } from '../../src/health/warnings.ts';
 
 import { alone, certificate, DAY, down, member, now, up } from './samples.ts';
 
@@ -304,32 +303,6 @@ describe('listWaitReasons', () => {
   });
 });
 
-it('reports hosts that could not call for help, and when all of it last worked', () => {
-  const failures = new Map([['m2', 'curl: (6) no such host.']]);
-  const lastAt = Date.UTC(2026, 11, 22, 14, 2);
-  const health = look([up('m1'), up('m2')], {
-    notices: { failures, lastAt },
-    snapshots: { failures: new Map(), lastAt: lastAt - 3_600_000 },
-  });
-  expect(health.members[1]?.remarks).toEqual(['its host could not write to you now. curl: (6) no such host.']);
-  expect(describeLastWorked(health.lastWorked)).toEqual([
-    'The hosts last saved the data at 2026-12-22 13:02 UTC.',
-    'The hosts last looked after each other at 2026-12-22 14:02 UTC.',
-  ]);
-  expect(look([up('m1')]).lastWorked).toBeUndefined();
-});
-
-it('reports hosts that save no snapshots, and says if none could be asked', () => {
-  const failures = new Map([['m2', 'The disk is full.']]);
-  const { state, members } = look([up('m1'), up('m2')], { snapshots: { failures } });
-  expect(state).toBe('healthy');
-  expect(members.map(({ remarks }) => remarks)).toEqual([[], ['its host saves no snapshots now. The disk is full.']]);
-  const unknown = 'pi1 wants a password.';
-  expect(look([up('m1')], { snapshots: { failures: new Map(), unknown } }).remarks).toEqual([
-    'whether the hosts save snapshots could not be checked: pi1 wants a password.',
-  ]);
-});
-
 describe('the release that runs', () => {
   it('is named with its worst fault, the better release and the command that takes it', () => {
     const { release, remarks, state } = evaluateHealth([up('m1'), up('m2', { version: '3.5.36' })], {
@@ -351,4 +324,27 @@ describe('the release that runs', () => {
       expect(evaluateHealth([up('m1', { version })], { now }).release).toBeUndefined();
     expect(evaluateHealth([up('m1')], { now, isThrowaway: true }).release).toBeUndefined();
   });
+});
+
+it('includes what features report, and one reason why hosts could not be asked', () => {
+  const copy = { field: 'copy', at: 4, text: 'Copied.', isDetail: true as const };
+  const health = evaluateHealth([up('m1'), up('m2')], {
+    now,
+    features: [
+      { failures: [{ member: 'm2', field: 'jobFailure', why: 'Full.', text: 'its job fails' }], unchecked: 'no login' },
+      {
+        successes: [{ field: 'job', at: 5, text: 'Saved.' }, copy],
+        unchecked: 'no login either',
+        warnings: ['no copy'],
+      },
+    ],
+  });
+  expect(health).toMatchObject({
+    state: 'healthy',
+    members: [{ remarks: [] }, { jobFailure: 'Full.', remarks: ['its job fails'] }],
+    remarks: ['no login', 'no copy'],
+    lastWorked: { job: 5, copy: 4 },
+    lastWorkedLines: ['Saved.', 'Copied.'],
+  });
+  expect(evaluateHealth([up('m1')], { now, features: [{ successes: [copy] }] }).lastWorked).toBeUndefined();
 });

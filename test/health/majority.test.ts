@@ -82,11 +82,6 @@ it('gives no lag to a member that is down or does not tell its index', () => {
   expect(evaluateHealth(samples, { now }).members.map(({ lag }) => lag)).toEqual([0, undefined, undefined]);
 });
 
-it('tells when the hosts last looked after each other, also without snapshots', () => {
-  const notices = { failures: new Map<string, string>(), lastAt: 5 };
-  expect(evaluateHealth([up('m1')], { now, notices }).lastWorked).toEqual({ notify: 5 });
-});
-
 it('takes the term from the others if the leader is not known', () => {
   const samples = [up('m1', { memberId: undefined, leaderId: undefined, term: 2 }), alone('m2')];
   expect(evaluateHealth(samples, { now }).term).toBe(4);

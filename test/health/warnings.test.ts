@@ -23,7 +23,12 @@ const grows = (days: number): Partial<HealthContext> => ({
     { at: now, bytes: GIB - (days + 0.5) * 22e6 },
   ],
 });
-const failures = new Map([['m2', 'It failed.']]);
+const fails = (how: string) => ({
+  member: 'm2',
+  field: 'jobFailure' as const,
+  why: 'It failed.',
+  text: `its host ${how} now. It failed.`,
+});
 
 const CASES: [string, Sample[], Partial<HealthContext>?][] = [
   ['three members', beside({})],
@@ -98,14 +103,25 @@ const CASES: [string, Sample[], Partial<HealthContext>?][] = [
   [
     'hosts that fail at their own work',
     beside({}),
-    { snapshots: { failures, copyFailure: 'No disk.' }, notices: { failures } },
+    {
+      features: [
+        {
+          failures: [fails('saves no snapshots'), fails('could not write to you')],
+          warnings: ['no snapshot was copied elsewhere lately. No disk.'],
+        },
+      ],
+    },
   ],
   [
     'hosts that cannot be asked for snapshots',
     beside({}),
-    { snapshots: { failures: new Map(), unknown: 'No login.' } },
+    { features: [{ unchecked: 'whether the hosts save snapshots could not be checked: No login.' }] },
   ],
-  ['hosts that cannot be asked for messages', beside({}), { notices: { failures: new Map(), unknown: 'No login.' } }],
+  [
+    'hosts that cannot be asked for messages',
+    beside({}),
+    { features: [{ unchecked: 'whether the hosts could write to you could not be checked: No login.' }] },
+  ],
   [
     'an unfinished change',
     beside({}),

@@ -4,10 +4,10 @@ import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs
 import { userInfo } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { describeCopies } from '../../src/engine/host-snapshots.ts';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
-import { COPY_SCRIPT, READ_COPIES } from '../../src/hosts/scripts/copies.ts';
-import { readCopyResult } from '../../src/plan/copy-failure.ts';
+import { readCopyResult } from '../../src/features/snapshots/copies/failure.ts';
+import { COPY_SCRIPT, READ_COPIES } from '../../src/features/snapshots/copies/scripts.ts';
+import { describeCopies } from '../../src/features/snapshots/schedule/host-files.ts';
 import { findMoto, startMoto } from '../setup/moto.ts';
 import { run, start } from '../setup/process.ts';
 import { findRestic } from '../setup/restic.ts';

@@ -107,7 +107,7 @@ const RULES: Rule[] = [
     good: ['work=$(mktemp -d)', 'work=$(mktemp -d /run/x.XXXXXX)', '<ENTER>enter "$1"; fresh .new.$$'],
     // Copies are staged in the private folder of their secrets; archives below /usr/local, which is on root's PATH anyway.
     exceptions: [
-      'src/hosts/scripts/copies.sh',
+      'src/features/snapshots/copies/copies.sh',
       'src/engine/apply/archive-send.sh',
       'src/engine/apply/archive-switch.sh',
     ],

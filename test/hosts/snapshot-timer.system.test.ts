@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import { parseSnapshotName } from '../../src/etcd/snapshot-file.ts';
+import { readHostSnapshot } from '../../src/features/snapshots/schedule/failure.ts';
+import { SNAPSHOT_SCRIPT } from '../../src/features/snapshots/schedule/script.ts';
 import { FIXED_PATH } from '../../src/hosts/scripts/path.ts';
-import { SNAPSHOT_SCRIPT } from '../../src/hosts/scripts/snapshot-timer.ts';
-import { readHostSnapshot } from '../../src/plan/snapshot-failure.ts';
 import { run } from '../setup/process.ts';
 import { shells, temporary } from './shells.ts';
 

@@ -2,9 +2,9 @@
 import { chmod, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, expect } from 'vitest';
-import { renderHostNotices } from '../../src/engine/host-notify.ts';
 import { NOTIFY } from '../../src/etcd/host-timers.ts';
-import { WATCH_SCRIPT } from '../../src/hosts/scripts/watch.ts';
+import { renderHostNotices } from '../../src/features/alerts/host-files.ts';
+import { WATCH_SCRIPT } from '../../src/features/alerts/scripts/watch.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
 import { run } from '../setup/process.ts';
 import { temporary } from './shells.ts';

@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { SAVE_SCRIPT } from '../../src/plan/host-snapshots.ts';
+import { SAVE_SCRIPT } from '../../src/features/snapshots/schedule/plan.ts';
 import { Lab } from './lab.ts';
 import { MEMBER_NET } from './network.ts';
 import { askEtcd } from './while-writing.ts';

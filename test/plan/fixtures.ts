@@ -6,7 +6,6 @@
 import { createHash } from 'node:crypto';
 import type { EtcdProcess, FileFact, HostFacts } from '../../src/base/facts.ts';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
-import { NOTIFY, RENEWAL, SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import { listMembers } from '../../src/etcd/members.ts';
 import {
   CURRENT,
@@ -16,6 +15,7 @@ import {
   getVersionFolder,
   PROGRAM_FOLDER,
 } from '../../src/etcd/release.ts';
+import { FEATURE_HOOKS } from '../../src/features/index.ts';
 import { writeCrl } from '../../src/pki/crl-writer.ts';
 import type { Anchor, CertificateInfo, LeafSpec } from '../../src/pki/types.ts';
 import type { ControllerState } from '../../src/plan/controller-state.ts';
@@ -30,6 +30,7 @@ import { profileOf } from '../etcd/fixtures.ts';
 
 export const NOW = Date.UTC(2026, 10, 21, 12);
 export const DAY = 86_400_000;
+export const JOBS = await FEATURE_HOOKS.loadJobs();
 const GIB = 2 ** 30;
 
 const sum = (text: string) => createHash('sha256').update(text).digest('hex');
@@ -150,6 +151,8 @@ export function newWorld(changes: Record<string, unknown> = {}): World {
       freshToken: 'homelab-fresh',
       takeOver: [],
       allowed: {},
+      jobs: JOBS,
+      journalKinds: FEATURE_HOOKS.journalKinds,
       inspect: inspectAll,
       stamp: '20261121T120000Z',
     },
@@ -291,6 +294,12 @@ function perform(world: World, action: Action): void {
     return;
   }
   const facts = factsOf(world, action.host);
+  const job = JOBS.find(({ steps }) => action.kind in steps);
+  if (job && 'start' in action) {
+    for (const { path, text, mode } of action.files) facts.files[path] = rootFile(path, text, { mode });
+    facts.files[job.timer.result] = rootFile(job.timer.result, `ok ${world.input.now / 1000} It works.\n`);
+    return;
+  }
   const layout = layoutIn(world, action.host);
   const service = facts.services.etcd;
   switch (action.kind) {
@@ -335,14 +344,6 @@ function perform(world: World, action: Action): void {
       facts.dataDirs[layout.dataDir] = { path: layout.dataDir, exists: true, hasWal: true, empty: false };
       if (service) Object.assign(service, { active: 'active', needsReload: false, mainPid: 900 });
       return;
-    case 'host-renewal':
-    case 'host-snapshots':
-    case 'host-notify': {
-      const { result } = { 'host-renewal': RENEWAL, 'host-snapshots': SNAPSHOTS, 'host-notify': NOTIFY }[action.kind];
-      for (const { path, text, mode } of action.files) facts.files[path] = rootFile(path, text, { mode });
-      facts.files[result] = rootFile(result, `ok ${world.input.now / 1000} It works.\n`);
-      return;
-    }
     default:
       return;
   }

@@ -1,11 +1,11 @@
 /** Hosts that write to the owner when the cluster needs help. */
 import { describe, expect, it } from 'vitest';
 import { sha256 } from '../../src/base/sha256.ts';
-import { renderHostNotices } from '../../src/engine/host-notify.ts';
 import { NOTIFY } from '../../src/etcd/host-timers.ts';
 import { readNotifySettings } from '../../src/features/adopt/timer-settings.ts';
+import { renderHostNotices } from '../../src/features/alerts/host-files.ts';
+import { SECRET_FILE } from '../../src/features/alerts/plan.ts';
 import { planUninstall } from '../../src/features/uninstall/plan.ts';
-import { SECRET_FILE } from '../../src/plan/host-notify.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { ActionOf } from '../../src/plan/types.ts';
 import { factsOf, healthyWorld, NOW, rootFile, type World } from './fixtures.ts';

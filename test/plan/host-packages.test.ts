@@ -1,7 +1,7 @@
 /** The packages that the hosts' timers need are a step of the plan. */
 import { expect, it } from 'vitest';
-import { renderHostNotices } from '../../src/engine/host-notify.ts';
-import { renderHostSnapshots } from '../../src/engine/host-snapshots.ts';
+import { renderHostNotices } from '../../src/features/alerts/host-files.ts';
+import { renderHostSnapshots } from '../../src/features/snapshots/schedule/host-files.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { factsOf, healthyWorld, rootFile } from './fixtures.ts';
 

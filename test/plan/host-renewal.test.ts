@@ -1,6 +1,6 @@
 /** Hosts that renew their certificates by themselves. */
 import { describe, expect, it } from 'vitest';
-import { LOGIN_FILE } from '../../src/plan/host-renewal.ts';
+import { LOGIN_FILE } from '../../src/features/certs/host-renewal/plan.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { factsOf, healthyWorld, rootFile, type World } from './fixtures.ts';
 

@@ -1,12 +1,12 @@
 /** Hosts that save the data of their members by themselves. */
 import { describe, expect, it } from 'vitest';
-import { renderHostSnapshots } from '../../src/engine/host-snapshots.ts';
 import { COPIES, SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import { readSnapshotSettings } from '../../src/features/adopt/timer-settings.ts';
+import { findCopyFailure } from '../../src/features/snapshots/copies/failure.ts';
+import { hashCopySecrets } from '../../src/features/snapshots/copies/plan.ts';
+import { renderHostSnapshots } from '../../src/features/snapshots/schedule/host-files.ts';
 import { planUninstall } from '../../src/features/uninstall/plan.ts';
-import { findCopyFailure } from '../../src/plan/copy-failure.ts';
-import { hashCopySecrets } from '../../src/plan/host-copies.ts';
-import { planTimerEnd } from '../../src/plan/host-timers.ts';
+import { planJobRemovals } from '../../src/plan/host-jobs.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { formatPlan } from '../../src/plan/render.ts';
 import type { ActionOf } from '../../src/plan/types.ts';
@@ -252,7 +252,11 @@ key=/etc/etcd/ssl/client-key.pem
     });
 
     it('take their password from a host that leaves the cluster', () => {
-      const commands = planTimerEnd({ name: 'pi3', facts: factsOf(worldOf({}), 'pi3') }, '')[0]?.commands.join('\n');
+      const commands = planJobRemovals(
+        worldOf({}).input,
+        { name: 'pi3', facts: factsOf(worldOf({}), 'pi3') },
+        '',
+      )[0]?.commands.join('\n');
       expect(commands).not.toContain('cp ');
       expect(commands).toMatch(/rm -f \S+\/copies-password\nrm -rf \/etc\/etcd-wizard\/snapshots /);
     });

@@ -1,9 +1,9 @@
 /** When a plan sets up the timers of a host again, and what it says of those that fail. */
 import { expect, it } from 'vitest';
 import { COPIES, NOTIFY, RENEWAL, SNAPSHOTS } from '../../src/etcd/host-timers.ts';
-import { findCopyFailure, readCopyResult } from '../../src/plan/copy-failure.ts';
-import { pickCopySecrets } from '../../src/plan/host-copies.ts';
-import { SECRET_FILE } from '../../src/plan/host-notify.ts';
+import { SECRET_FILE } from '../../src/features/alerts/plan.ts';
+import { findCopyFailure, readCopyResult } from '../../src/features/snapshots/copies/failure.ts';
+import { pickCopySecrets } from '../../src/features/snapshots/copies/plan.ts';
 import { DAY, NOW } from './fixtures.ts';
 import {
   allowing,

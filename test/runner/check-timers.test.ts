@@ -1,17 +1,22 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
+import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
-import { createNotifyCheck, createSnapshotCheck } from '../../src/runner/check-timers.ts';
+import { readLastResult } from '../../src/plan/timer-result.ts';
+import { createTimerCheck } from '../../src/runner/check-timers.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 
-const settings = { every: '1d', keep: 7, directory: '/var/backups' };
+const JOB = {
+  timer: SNAPSHOTS,
+  findFailure: (result: string) => (result.startsWith('ok') ? undefined : readLastResult(result)?.text),
+  findLast: () => undefined,
+};
 const fine = () => `ok ${Math.floor(Date.now() / 1000)} Saved revision 7.\n`;
 
 /** @param answers by host; undefined never answers */
 function check(
   answers: Record<string, string | Error | undefined>,
   limits = { interval: 60_000, retry: 0, first: 50 },
-  given: Parameters<typeof createSnapshotCheck>[1] = settings,
 ) {
   let connections = 0;
   const open = async (name: string) => {
@@ -21,13 +26,14 @@ function check(
     if (answer instanceof Error) throw answer;
     return { exec: async () => ({ code: 0, stdout: Buffer.from(answer) }) } as unknown as Transport;
   };
-  const read = createSnapshotCheck(profileOf(), given, { open }, limits);
+  const readAll = createTimerCheck(profileOf(), { open }, JOB, limits);
+  const read = () => readAll().then(({ failures, unknown }) => ({ failures, unknown }));
   return { read, count: () => connections };
 }
 
 afterEach(() => void vi.useRealTimers());
 
-describe('the check of the hosts’ snapshots', () => {
+describe('the check of a job on the hosts', () => {
   it('asks them again only after a while', async () => {
     const { read, count } = check({ pi1: fine(), pi2: fine(), pi3: fine() });
     expect(await read()).toEqual({ failures: new Map() });
@@ -38,12 +44,6 @@ describe('the check of the hosts’ snapshots', () => {
   it('waits only briefly for a host that does not answer', async () => {
     const { read } = check({ pi1: fine(), pi2: 'failed 1 The disk is full\n' });
     expect(await read()).toEqual({ failures: new Map([['pi2', 'The disk is full.']]) });
-  });
-
-  it('knows when the hosts last looked after each other', async () => {
-    const open = async () => ({ exec: async () => ({ code: 0, stdout: Buffer.from(fine()) }) }) as unknown as Transport;
-    const { failures, lastAt = 0 } = await createNotifyCheck(profileOf(), { open })();
-    expect([failures.size, Date.now() - lastAt < 60_000]).toEqual([0, true]);
   });
 
   it('says why no host could be asked', async () => {
@@ -69,34 +69,5 @@ describe('the check of the hosts’ snapshots', () => {
     answers.pi3 = fine();
     counts.push(await countAfter(10_001), await countAfter(0), await countAfter(60_000), await countAfter(1));
     expect(counts).toEqual([3, 3, 6, 9, 12, 15, 15, 15, 18]);
-  });
-
-  it('reports the newest snapshot, and of copies the newest of all hosts or why there is none', async () => {
-    const now = Math.floor(Date.now() / 1000);
-    const DAY = 86_400;
-    const saved = (daysAgo: number) => `ok ${now} Saved.\nsaved ${now - daysAgo * DAY} 9 /var/backups/${daysAgo}.db\n`;
-    const copied = (state: string, daysAgo?: number) =>
-      `copies: ${state} ${now - 60} No disk is there\n${daysAgo === undefined ? '' : `copied: ${now - daysAgo * DAY} x\n`}`;
-    const copying = { ...settings, copies: { to: '/mnt/disk', keep: 3 } };
-    const answers = {
-      pi1: saved(1) + copied('absent'),
-      pi2: saved(0) + copied('ok', 1),
-      pi3: saved(1) + copied('ok', 0),
-    };
-    expect(await check(answers, undefined, copying).read()).toEqual({
-      failures: new Map(),
-      lastAt: now * 1000,
-      copiedAt: now * 1000,
-    });
-    const failing = { ...answers, pi2: saved(0), pi3: saved(1) + copied('failed', 9) };
-    expect(await check(failing, undefined, copying).read()).toMatchObject({
-      copiedAt: (now - 9 * DAY) * 1000,
-      copyFailure: 'pi3: No disk is there.',
-    });
-    const refused = new Error('no route');
-    expect(await check({ pi1: refused, pi2: refused, pi3: refused }, undefined, copying).read()).toEqual({
-      failures: new Map(),
-      unknown: expect.stringContaining('no route'),
-    });
   });
 });

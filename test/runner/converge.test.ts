@@ -7,6 +7,7 @@ import { WizardError } from '../../src/base/errors.ts';
 import { forgetKnown } from '../../src/base/secrets/known.ts';
 import { VaultClient } from '../../src/ca/vault/client.ts';
 import type { ConvergeOptions } from '../../src/engine/options.ts';
+import { FEATURE_HOOKS } from '../../src/features/index.ts';
 import type { CommandIo } from '../../src/frontends/io.ts';
 import type { RunContext } from '../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../src/profile/schema.ts';
@@ -22,6 +23,7 @@ const io = {
   environment,
   paths,
   secrets: {},
+  features: FEATURE_HOOKS,
   flags: {},
   who: { user: 'me', pid: process.pid },
 } as unknown as CommandIo;

@@ -75,7 +75,6 @@ it.each(Object.entries(WRITES).slice(0, 4))('a file in the place of the folder i
 
 it('only certificates and requests may be read by others', async () => {
   for (const write of Object.values(WRITES)) await write();
-  await state.lastDrill.save(1);
   await state.lastHealthy.save({ healthyAt: 1, members: {}, hosts: {} });
   await state.operations.begin({ kind: 'packages', command: 'upgrade', begunAt: 1, members: [], decided: {} });
   await state.requests.save([request, other], RUN);
@@ -84,7 +83,7 @@ it('only certificates and requests may be read by others', async () => {
   expect(list()).toEqual([
     ...['644 ca-chain.pem', '600 ca-key.pem', '644 ca.pem', '700 clients', '600 clients/root.password'],
     ...['600 clients/root.pem', '600 cluster.json', '600 issued-clients.ndjson', '600 issued.json'],
-    ...['600 journal.ndjson', '600 last-drill.json', '600 last-healthy.json', '600 operations.json', '700 requests'],
+    ...['600 journal.ndjson', '600 last-healthy.json', '600 operations.json', '700 requests'],
     ...['644 requests/README.txt', '700 requests/done', '700 requests/done/S1', '644 requests/done/S1/client@root.csr'],
     ...['600 requests/index.json', '644 requests/pi1-server.csr', '644 requests/signed.pem'],
   ]);

@@ -103,15 +103,6 @@ it('a client’s file without a key or without a certificate counts as none', as
   expect(await state.clients.list()).toEqual({ d: older.pem });
 });
 
-it('the last drill is read back, unless its file is damaged', async () => {
-  await state.lastDrill.save(7);
-  expect(await state.lastDrill.read()).toBe(7);
-  for (const text of ['{"at":"7"}', 'null', '{']) {
-    writeFileSync(at('last-drill.json'), text);
-    expect(await state.lastDrill.read(), text).toBeUndefined();
-  }
-});
-
 it('requests are archived one by one, and with the last one all that came back', async () => {
   const { requests } = state;
   const run = (stamp: string) => ({ stamp, profileArg: 'lab' });

@@ -21,7 +21,7 @@ const TIMEOUTS: Timeouts = { connect: 1500, tls: 1500, request: 1500 };
  * errors become part of the status.
  */
 export async function readProfileStatus(
-  io: Pick<CommandIo, 'paths'>,
+  io: Pick<CommandIo, 'paths' | 'features'>,
   profile: Profile,
   signal: AbortSignal,
 ): Promise<ProfileStatus> {
@@ -50,7 +50,7 @@ export async function readProfileStatus(
     );
     const status = summarizeStatus(health, findFirstExpiry(rows, health, profile.ca.vault?.renewOnHosts), everUp);
     if (status.state === 'new') return isTakenDown ? { ...status, text: t`taken down` } : status;
-    const [unfinished] = listUnfinished(state, quote(profile.name));
+    const [unfinished] = listUnfinished(state, quote(profile.name), io.features?.journalKinds);
     return unfinished ? { ...status, remark: formatUnfinished(unfinished) } : status;
   } catch (thrown) {
     const { message } = asWizardError(thrown);

@@ -78,7 +78,7 @@ export async function inspectProfile(
   // Paths only: damaged files are part of the evidence.
   const bundles = profile.certificates.clients.map(({ commonName }) => state.clients.paths(commonName));
   const own = bundles.find(({ cert }) => existsSync(cert));
-  const questions = listFactQuestions(profile, undefined, { adopted, issued: {} });
+  const questions = listFactQuestions(profile, undefined, { adopted, issued: {} }, await io.features?.loadJobs());
   const what: InspectionScope = {
     door: 'profile',
     files: own === undefined ? {} : { cacert: own.ca, cert: own.cert, key: own.key },

@@ -10,7 +10,6 @@ import { sendArchive, switchPrograms } from './archive.ts';
 import { adoptAuthority, issueClient, mintAuthorities } from './authority.ts';
 import { needsCa, putFiles } from './files.ts';
 import { ensureUser, measureDisk, moveAside, runFix, stopForeign } from './host-actions.ts';
-import { setUpHostNotices, setUpHostRenewal, setUpHostSnapshots } from './host-timers.ts';
 import { updateMember } from './members.ts';
 import { installPackage, installTools } from './package.ts';
 import { importClient, makeRequests } from './requests.ts';
@@ -128,16 +127,14 @@ const STEPS: Partial<Steps> = {
   mend: runFix,
   'measure-disk': measureDisk,
   files: putFiles,
-  'host-renewal': setUpHostRenewal,
-  'host-snapshots': setUpHostSnapshots,
-  'host-notify': setUpHostNotices,
   users: setUsers,
 };
 
 /** Each step takes the actions of its own kind. */
 const prepare = (context: ApplyContext, action: Preparation): Promise<void> =>
   perform(context, action, async () => {
-    const step = { ...STEPS, ...context.operation.steps }[action.kind];
+    const providers = [context.operation, ...(context.jobs ?? []), { steps: STEPS }];
+    const step = providers.map(({ steps }) => steps?.[action.kind]).find(Boolean);
     if (step === undefined) throw new WizardError('bug', t`No step for ${action.kind}.`);
     await (step as (...args: unknown[]) => Promise<void>)(context, action);
   });

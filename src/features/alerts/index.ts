@@ -17,4 +17,8 @@ export const alerts: Feature = {
     },
   ],
   operations: { notify: { start: alertsOperation.start } },
+  journal: { alerts: { describe: () => t`Changing the alert settings has not finished.`, isFinishedByReplay: true } },
+  loadJob: async () => (await import('./job.ts')).alertsJob,
+  createHealthCheck: async ({ profile, connections }) =>
+    profile.notify && (await import('./health.ts')).createAlertsCheck(profile, connections),
 };

@@ -26,4 +26,13 @@ export const certs: Feature = {
     revoke: { start: revokeOperation.start },
     'rotate-ca': { start: (io, name, _operation, run) => rotateCaOperation.start(io, name, {}, run) },
   },
+  journal: {
+    revocation: {
+      describe: ({ decided }) =>
+        t`Revoking the certificates of ${decided.client} has not finished: some members may still accept them.`,
+      isFinishedByReplay: true,
+    },
+    renewal: { describe: () => t`Renewing the certificates has not finished.` },
+  },
+  loadJob: async () => (await import('./host-renewal/job.ts')).renewalJob,
 };

@@ -70,7 +70,11 @@ export async function listCertificates(
   const state = new ClusterState(io.paths.state, profile.name);
   const clients = await listIssuedClients(state, Date.now(), refused);
   // A rotation has a fuller description of its own.
-  const unfinished = listUnfinished({ ...(await state.read()), rotation: undefined }, quote(name));
+  const unfinished = listUnfinished(
+    { ...(await state.read()), rotation: undefined },
+    quote(name),
+    io.features?.journalKinds,
+  );
   const isRevoking = clients.some(({ acceptedBy }) => acceptedBy);
   if (isRevoking && unfinished.length === 0)
     unfinished.push({
@@ -124,7 +128,7 @@ export async function readCertificateTable(
   by?: HostAccess,
 ): Promise<CertificateTable> {
   const state = await new ClusterState(io.paths.state, profile.name).read();
-  const questions = listFactQuestions(profile);
+  const questions = listFactQuestions(profile, undefined, undefined, await io.features?.loadJobs());
   const facts: HostFacts[] = [];
   const failed: FailedHost[] = [];
   const gather = async ([host, transport]: [string, Transport | WizardError]) => {

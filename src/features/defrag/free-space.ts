@@ -18,6 +18,13 @@ import type { Action, Plan } from '../../plan/types.ts';
 import { describeShortage, getNeededBytes } from './disk.ts';
 import { chooseRevision, hasNoSpace, mayPay, planSpace, type SpaceInput } from './plan.ts';
 
+declare module '../../plan/events.ts' {
+  interface FeatureEvents {
+    /** Sizes of a member's database, in bytes. */
+    defragmented: { host: string; before: number; after: number };
+  }
+}
+
 export interface SpaceTarget extends ClusterTarget {
   /** The cluster's name, or its first endpoint. */
   cluster: string;

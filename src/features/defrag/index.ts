@@ -47,4 +47,5 @@ export const defrag: Feature = {
   operations: {
     defrag: { start: async (io, name, _operation, run) => (await import('./run.ts')).defragSaved(io, name, run) },
   },
+  journal: { defrag: { describe: () => t`Defragmentation has not finished.` } },
 };

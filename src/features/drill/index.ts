@@ -36,4 +36,9 @@ export const drill: Feature = {
     },
   ],
   operations: { drill: { start: operation.start } },
+  journal: { drill: { describe: () => t`The drill has not finished.`, isFinishedByReplay: true } },
+  async createHealthCheck({ state, throttle }) {
+    const { reportLastDrill } = await import('./last-drill.ts');
+    return throttle(() => reportLastDrill(state));
+  },
 };

@@ -12,10 +12,10 @@ import type { OperationPlan } from '../../plan/operation.ts';
 import { orderRestarts } from '../../plan/plan.ts';
 import { stopForAdopted } from '../../plan/preflight/adopted.ts';
 import { checkConnections, checkPrivileges, checkReadAccess } from '../../plan/preflight/host.ts';
-import { readHostSnapshot } from '../../plan/snapshot-failure.ts';
 import type { Action } from '../../plan/types.ts';
 import { checkUnfinishedRemoval, checkUnfinishedRestore } from '../../plan/unfinished.ts';
 import { type ClusterView, type HostView, isRunning } from '../../plan/view.ts';
+import { readHostSnapshot } from '../snapshots/schedule/failure.ts';
 
 declare module '../../plan/types.ts' {
   interface FeatureActions {
@@ -64,12 +64,14 @@ export const DRILL: OperationPlan = {
 
 function planRenewal({ hosts, input: { profile } }: ClusterView): Action[] {
   const own = planAction('drill-renewal', 'controller', {
+    column: 'ca',
     title: t`try out whether all certificates could be renewed`,
     why: t`Without that the cluster ends with the first of them. Nothing is replaced.`,
   });
   if (!profile.ca.vault?.renewOnHosts) return own;
   return hosts.flatMap(({ name }) =>
     planAction('drill-renewal', name, {
+      column: 'ca',
       title: t`have the host log in to Vault, as for a renewal of its certificates`,
       why: t`Without that they end. Nothing is replaced.`,
     }),
@@ -93,6 +95,7 @@ function planPause({ hosts, input: { observed } }: ClusterView, { name }: HostVi
   // A single one is missed from the first moment on.
   const seconds = hosts.length === 1 ? 0 : PAUSE_SECONDS;
   return planAction('drill-pause', name, {
+    column: 'start',
     title:
       seconds === 0
         ? t`restart etcd while a client writes`

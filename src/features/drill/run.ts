@@ -8,6 +8,7 @@ import { formatMoment } from '../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { LoadedProfile } from '../../profile/store.ts';
 import type { OperationRequest } from '../../runner/run.ts';
+import { saveLastDrill } from './last-drill.ts';
 import { DRILL } from './plan.ts';
 import { type DrillReport, pauseMember, tryRenewal, tryRestore } from './steps.ts';
 
@@ -35,7 +36,7 @@ function createDrill(command: string): Operation {
       'drill-pause': (context, action) => pauseMember(context, action, report),
     },
     async conclude({ state, now }) {
-      await state.lastDrill.save(now());
+      await saveLastDrill(state, now());
       return formatReport(report);
     },
   };

@@ -16,12 +16,21 @@ import { compareHashes, type KeysHash, parseSnapshotName } from '../../etcd/snap
 import type { EndpointClient } from '../../etcd-client/endpoint.ts';
 import { EndpointError } from '../../etcd-client/failure.ts';
 import { withLinks } from '../../health/wait.ts';
-import { SAVE_SCRIPT } from '../../plan/host-snapshots.ts';
 import { listLeafSpecs } from '../../plan/leaves.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import { getLayout } from '../../runtimes/layout.ts';
+import { SAVE_SCRIPT } from '../snapshots/schedule/plan.ts';
 import PAUSE_MEMBER from './pause-member.sh';
 import { type Writes, writeMeanwhile } from './writing-client.ts';
+
+declare module '../../plan/events.ts' {
+  interface FeatureEvents {
+    /** A snapshot was restored on that host. `at`: when it was saved, ISO 8601; absent: just now. `verified`: it has the cluster's data. */
+    restored: { host: string; revision: number; at?: string; elapsedMs: number; verified: boolean };
+    /** That member was stopped. `pauseMs`: the longest time for which a client could not write. */
+    outage: { host: string; pauseMs: number; writes: number };
+  }
+}
 
 interface Restored {
   host: string;

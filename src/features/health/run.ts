@@ -64,7 +64,7 @@ async function watchAsText(io: CommandIo, source: HealthSource, interval: number
 }
 
 function printHealth(io: CommandIo, look: ClusterHealth): void {
-  if (io.flags.json) io.out(formatJsonLine(look));
+  if (io.flags.json) io.out(formatJsonLine({ ...look, lastWorkedLines: undefined }));
   else for (const line of formatHealth(look)) io.out(line);
 }
 

@@ -1,5 +1,6 @@
 /** Adds, removes, replaces and readdresses members. */
 
+import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { defineMemberCommands } from './command.ts';
@@ -21,6 +22,18 @@ export const members: Feature = {
     members: {
       start: (io, name, { edit: { name: member, newName, ...edit } }, run) =>
         membersOperation.start(io, name, { ...edit, member, name: newName }, run),
+    },
+  },
+  journal: {
+    members: {
+      describe: ({ members }) => t`The membership change has not finished: ${formatList(members)}.`,
+      findingId: 'members-unfinished',
+    },
+    addresses: {
+      describe: () => t`Changing the members’ addresses has not finished.`,
+      findingId: 'members-unfinished',
+      isFinishedByReplay: true,
+      isReportedByReplay: true,
     },
   },
 };

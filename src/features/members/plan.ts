@@ -14,7 +14,7 @@ import { readClusterName } from '../../etcd/render.ts';
 import { planAction } from '../../plan/action.ts';
 import { getPresentVersion } from '../../plan/archive-actions.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
-import { planTimerEnd } from '../../plan/host-timers.ts';
+import { planJobRemovals } from '../../plan/host-jobs.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { listAdopted, noteKept, stopForAdopted } from '../../plan/preflight/adopted.ts';
 import { planFormerStop, planMoveAside } from '../../plan/retire.ts';
@@ -180,7 +180,7 @@ function planRetirement({ input }: ClusterView): Action[] {
   const hasConfiguration = !adopted || getRuntime(layout).hasAgent;
   return [
     ...planFormerStop(name, { ...layout, serviceName }, facts.init, t`stop its etcd for good`),
-    ...planTimerEnd({ name, facts }, t`It is no member any more.`),
+    ...planJobRemovals(input, { name, facts }, t`It is no member any more.`),
     // The configuration last: by it the next run knows that the host was this cluster's.
     ...[...data, ...(hasConfiguration ? [layout.waitingFile ?? layout.confFile] : [])].flatMap((from) =>
       planMoveAside(name, layout, from, stamp),

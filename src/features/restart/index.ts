@@ -1,4 +1,6 @@
 /** Restarts the members one at a time. */
+
+import { t } from '../../base/language.ts';
 import type { Feature } from '../../runner/feature.ts';
 import { defineOperation } from '../../runner/operation.ts';
 
@@ -15,4 +17,5 @@ export const restart: Feature = {
         .dryRunOption()
         .runs(operation.run),
   },
+  journal: { restart: { describe: () => t`The rolling restart has not finished.`, isFinishedByReplay: true } },
 };

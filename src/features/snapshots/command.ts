@@ -6,7 +6,7 @@ import { scheduleOperation } from './operations.ts';
 import type { RestoreOptions } from './restore/run.ts';
 import type { RestoreKeysOptions } from './restore-keys.ts';
 import type { PackOptions, SaveOptions } from './save.ts';
-import type { ScheduleOptions } from './schedule.ts';
+import type { ScheduleOptions } from './schedule/run.ts';
 import type { ShowOptions } from './show.ts';
 
 const FROM = 'where the copies are now, as for --copy-to; default: where the hosts put them';

@@ -41,4 +41,9 @@ export const snapshots: Feature = {
     },
   ],
   operations,
+  journal: { keys: { describe: () => t`Restoring keys from a snapshot has not finished.` } },
+  loadJob: async () => (await import('./schedule/job.ts')).snapshotJob,
+  createHealthCheck: async ({ profile, connections }) =>
+    profile.snapshots &&
+    (await import('./schedule/health.ts')).createSnapshotCheck(profile, profile.snapshots, connections),
 };

@@ -12,7 +12,6 @@ import { createInteraction } from '../../frontends/run.ts';
 import { formatError, formatTable } from '../../frontends/text.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { Interaction } from '../../plan/interaction.ts';
-import { findSnapshotFailure, type HostSnapshot, readHostSnapshot } from '../../plan/snapshot-failure.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { readTimerResult } from '../../runner/check-timers.ts';
@@ -20,6 +19,7 @@ import { buildConnectOptions, withTransports } from '../../runner/connect-option
 import { loadSecretFiles } from '../../runner/converge.ts';
 import { formatBytes } from '../../terminal/units.ts';
 import { type CopyReadOptions, listCopies } from './copies/read.ts';
+import { findSnapshotFailure, type HostSnapshot, readHostSnapshot } from './schedule/failure.ts';
 
 interface Row {
   host: string;

@@ -8,7 +8,7 @@ import { defineOperation } from '../../runner/operation.ts';
 import { settingsOperation } from '../replay/operations.ts';
 
 const restoreOperation = defineOperation(() => import('./restore/run.ts'));
-export const scheduleOperation = defineOperation(() => import('./schedule.ts'));
+export const scheduleOperation = defineOperation(() => import('./schedule/run.ts'));
 
 export const operations: Feature['operations'] = {
   'save-snapshot': {
@@ -16,7 +16,7 @@ export const operations: Feature['operations'] = {
   },
   'save-daily': {
     async start(io, name, _operation, run) {
-      const { withSchedule } = await import('./schedule.ts');
+      const { withSchedule } = await import('./schedule/run.ts');
       return settingsOperation.start(io, name, { apply: (file) => withSchedule(file, {}) }, run);
     },
   },

@@ -7,7 +7,7 @@ import { getEtcdPackages } from '../../etcd/packages.ts';
 import { CURRENT, getProgramLink, PROGRAM_FOLDER, PROGRAMS } from '../../etcd/release.ts';
 import { planAction } from '../../plan/action.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
-import { planTimerEnd } from '../../plan/host-timers.ts';
+import { planJobRemovals } from '../../plan/host-jobs.ts';
 import { checkPrivileges, checkReadAccess } from '../../plan/preflight/host.ts';
 import { planFormerStop, planMoveAside } from '../../plan/retire.ts';
 import type { Action, Plan } from '../../plan/types.ts';
@@ -55,7 +55,8 @@ export function planUninstall(
   };
 }
 
-function planHost({ input: { stamp } }: ClusterView, view: HostView): Action[] {
+function planHost({ input }: ClusterView, view: HostView): Action[] {
+  const { stamp } = input;
   const { name, layout, facts, former, runtime } = view;
   const exists = (path: string) => facts.files[path] !== undefined;
   const aside = (paths: readonly (string | undefined)[]) =>
@@ -77,7 +78,7 @@ function planHost({ input: { stamp } }: ClusterView, view: HostView): Action[] {
   ];
   return [
     ...stopping,
-    ...planTimerEnd(view, t`The cluster ends.`, { keepsPassword: true }),
+    ...planJobRemovals(input, view, t`The cluster ends.`, { endsEverywhere: true }),
     ...removal.steps.flatMap((step) => planAction('mend', name, { ...step, id: `${step.id}:${name}` })),
     ...aside([...(versionedFolder ? [certificateRoot] : files), layout.revocations, ...removal.files]),
     ...(reload.length > 0

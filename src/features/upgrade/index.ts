@@ -5,6 +5,8 @@ import type { Feature } from '../../runner/feature.ts';
 import { defineUpgradeCommand } from './command.ts';
 import { upgradeOperation } from './operations.ts';
 
+const UNFINISHED = { describe: () => t`The etcd upgrade has not finished.`, findingId: 'upgrade-unfinished' };
+
 export const upgrade: Feature = {
   commands: { upgrade: defineUpgradeCommand },
   menu: [
@@ -18,4 +20,5 @@ export const upgrade: Feature = {
     },
   ],
   operations: { upgrade: { start: upgradeOperation.start, check: upgradeOperation.build } },
+  journal: { packages: UNFINISHED, release: { ...UNFINISHED, isFinishedByReplay: true } },
 };

@@ -5,10 +5,7 @@ import type { Runtime } from '../../runtimes/types.ts';
 import { checkBoot } from '../boot.ts';
 import type { PreflightFinding } from '../finding.ts';
 import { flattenFindings, stop } from '../finding.ts';
-import { checkHostCopies } from '../host-copies.ts';
-import { checkHostNotices } from '../host-notify.ts';
-import { checkHostRenewals } from '../host-renewal.ts';
-import { checkHostSnapshots, checkRestoreTools } from '../host-snapshots.ts';
+import { checkJobs } from '../host-jobs.ts';
 import { checkRotation } from '../rotation-phases.ts';
 import {
   checkLearners,
@@ -25,6 +22,7 @@ import { checkAuthority } from './authority.ts';
 import { checkJoiningHost } from './ca-holders.ts';
 import type { Check } from './check.ts';
 import { checkDataDirs, checkDataDisks, checkLogs, withoutHiddenData } from './data.ts';
+import { checkRestoreTools } from './etcdutl.ts';
 import { checkAllowedNames, checkSharedAuthority, checkSigning } from './foreign-ca.ts';
 import { checkEqualTiming, checkMachineSize, checkMemoryCgroup, checkSdCards, checkTiming } from './hardware.ts';
 import {
@@ -148,10 +146,7 @@ const CHECKS: readonly Check[] = [
   checkMemberCount,
   checkRotation,
   onHosts(checkBoot),
-  onHosts(checkHostRenewals),
-  onHosts(checkHostSnapshots),
-  onHosts(checkHostCopies),
-  onHosts(checkHostNotices),
+  onHosts(checkJobs),
   checkSigning,
   checkSharedAuthority,
   checkAllowedNames,

@@ -1,4 +1,6 @@
 /** What a command gets from the command line, for tests that call the app's services themselves. */
+
+import { FEATURE_HOOKS } from '../../../src/features/index.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import type { Interaction } from '../../../src/plan/interaction.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
@@ -9,6 +11,7 @@ export function fakeIo(home: string, variables: Record<string, string> = {}, mor
     environment,
     paths: controllerPaths(environment),
     secrets: {},
+    features: FEATURE_HOOKS,
     flags: { plain: false, json: false, yes: false, color: false, verbose: false },
     interactive: true,
     signal: new AbortController().signal,

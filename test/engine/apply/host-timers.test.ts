@@ -1,13 +1,15 @@
 /** What a host needs to work by itself: passwords and tokens of the user, of the host or of another one, and its turn. */
 import { afterEach, expect, it } from 'vitest';
 import { forgetKnown, hideKnown } from '../../../src/base/secrets/known.ts';
-import { setUpHostNotices, setUpHostRenewal, setUpHostSnapshots } from '../../../src/engine/apply/host-timers.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
 import type { HostTimerFiles } from '../../../src/etcd/host-timers.ts';
 import { COPIES } from '../../../src/etcd/host-timers.ts';
+import { setUpHostNotices } from '../../../src/features/alerts/job.ts';
+import { SECRET_FILE } from '../../../src/features/alerts/plan.ts';
+import { setUpHostRenewal } from '../../../src/features/certs/host-renewal/job.ts';
+import { COPY_FILE } from '../../../src/features/snapshots/copies/plan.ts';
+import { setUpHostSnapshots } from '../../../src/features/snapshots/schedule/job.ts';
 import BOOT from '../../../src/hosts/scripts/boot.sh';
-import { COPY_FILE } from '../../../src/plan/host-copies.ts';
-import { SECRET_FILE } from '../../../src/plan/host-notify.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';

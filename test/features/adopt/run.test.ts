@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { KEYS } from '../../../src/ca/vault/host-renewal.ts';
 import { RENEWAL } from '../../../src/etcd/host-timers.ts';
-import { LOGIN_FILE } from '../../../src/plan/host-renewal.ts';
+import { LOGIN_FILE } from '../../../src/features/certs/host-renewal/plan.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { ForeignCluster } from './foreign-cluster.ts';

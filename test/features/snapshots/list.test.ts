@@ -1,6 +1,6 @@
 /** `snapshot list` and `snapshot schedule` on hosts in memory. */
 import { beforeEach, expect, it } from 'vitest';
-import { READ_COPIES_ON_HOST } from '../../../src/hosts/scripts/copies.ts';
+import { READ_COPIES_ON_HOST } from '../../../src/features/snapshots/copies/scripts.ts';
 import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster();

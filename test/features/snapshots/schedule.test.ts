@@ -2,7 +2,7 @@
 import { userInfo } from 'node:os';
 import { expect, it } from 'vitest';
 import { scheduleOperation } from '../../../src/features/snapshots/operations.ts';
-import type { ScheduleOptions } from '../../../src/features/snapshots/schedule.ts';
+import type { ScheduleOptions } from '../../../src/features/snapshots/schedule/run.ts';
 import { RequestHome, runAround } from '../request-home.ts';
 
 const home = new RequestHome();

@@ -9,7 +9,6 @@ import { COPIES } from '../../../etcd/host-timers.ts';
 import { parseSnapshotName } from '../../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../../frontends/io.ts';
 import { createLocalTransport } from '../../../hosts/local.ts';
-import { READ_COPIES, READ_COPIES_ON_HOST } from '../../../hosts/scripts/copies.ts';
 import type { ConnectQuestions, Transport } from '../../../hosts/transport.ts';
 import { describeSshLogin, getRepository, parseCopyPlace } from '../../../profile/copies-schema.ts';
 import type { Profile } from '../../../profile/schema.ts';
@@ -17,6 +16,7 @@ import { type AccessOptions, buildConnectOptions, withTransports } from '../../.
 import { ClusterState } from '../../../state/cluster.ts';
 import { expandHome } from '../../../state/paths.ts';
 import { resolveCopyPlace } from './place.ts';
+import { READ_COPIES, READ_COPIES_ON_HOST } from './scripts.ts';
 
 export interface CopyReadOptions extends AccessOptions {
   /** Where the copies are now, such as a disk that was carried to this computer. Default: as the profile says. */

@@ -2,7 +2,7 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { READ_COPIES_ON_HOST } from '../../../../src/hosts/scripts/copies.ts';
+import { READ_COPIES_ON_HOST } from '../../../../src/features/snapshots/copies/scripts.ts';
 import { MemoryCluster } from '../../../support/memory-cluster.ts';
 
 const NAME = 'lab-pi1-20261220T143000Z-r9-0123456789ab.db';

@@ -1,22 +1,22 @@
 /** The files by which a host looks after the cluster, and writes to its owner. Pure, but for the texts' language. */
 
-import { loadCatalogue } from '../base/choose-language.ts';
-import type { HostFacts } from '../base/facts.ts';
-import { t, withLanguage } from '../base/language.ts';
-import { quote } from '../base/quote.ts';
-import type { HostTimerFiles } from '../etcd/host-timers.ts';
-import { NOTIFY } from '../etcd/host-timers.ts';
-import { KNOWN_FAULTS } from '../etcd/known-faults-table.ts';
-import { listMembers } from '../etcd/members.ts';
-import { renderHeader } from '../etcd/render.ts';
-import { WATCH_SCRIPT } from '../hosts/scripts/watch.ts';
-import type { AlertKind } from '../hosts/scripts/watch-judge.ts';
-import { WATCH_FILE } from '../plan/host-notify.ts';
-import { renderStarter } from '../plan/host-timers.ts';
-import type { NotifySettings } from '../profile/notify-schema.ts';
-import { toNotifyVariables } from '../profile/notify-services.ts';
-import type { Profile } from '../profile/schema.ts';
-import { getLayout, listDataFolders } from '../runtimes/layout.ts';
+import { loadCatalogue } from '../../base/choose-language.ts';
+import type { HostFacts } from '../../base/facts.ts';
+import { t, withLanguage } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import type { HostTimerFiles } from '../../etcd/host-timers.ts';
+import { NOTIFY } from '../../etcd/host-timers.ts';
+import { KNOWN_FAULTS } from '../../etcd/known-faults-table.ts';
+import { listMembers } from '../../etcd/members.ts';
+import { renderHeader } from '../../etcd/render.ts';
+import { renderStarter } from '../../plan/host-timers.ts';
+import type { NotifySettings } from '../../profile/notify-schema.ts';
+import { toNotifyVariables } from '../../profile/notify-services.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { getLayout, listDataFolders } from '../../runtimes/layout.ts';
+import { WATCH_FILE } from './plan.ts';
+import { WATCH_SCRIPT } from './scripts/watch.ts';
+import type { AlertKind } from './scripts/watch-judge.ts';
 
 type Facts = Pick<HostFacts, 'host' | 'init' | 'package' | 'files'>;
 

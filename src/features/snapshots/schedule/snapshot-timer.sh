@@ -9,8 +9,8 @@ LC_ALL=C; export LC_ALL
 cd @SNAPSHOTS_FOLDER@ || exit 1
 state=$PWD
 . ./settings
-. ./enter.sh
-. ./find-tools.sh
+. ../../../hosts/scripts/enter.sh
+. ../../../hosts/scripts/find-tools.sh
 how=${1-} work= unread= saved= bytes= file=
 { { read -r _ && read -r _ saved bytes file; } <last; } 2>/dev/null
 if [ -z "$file" ]; then
@@ -32,7 +32,7 @@ report() {
 }
 fail() { if [ "$how" = first ]; then report unready "$1"; else report failed "$1"; fi; exit 1; }
 why() { grep . errors | tail -n 1 | cut -c 1-300; }
-. ./is-busy.sh
+. ../../../hosts/scripts/is-busy.sh
 
 if [ -z "$how" ]; then
   ! is_busy || exit 0
@@ -41,7 +41,7 @@ if [ -z "$how" ]; then
 fi
 
 # has_cron: something starts this script every hour.
-. ./has-cron.sh
+. ../../../hosts/scripts/has-cron.sh
 [ "$how" != first ] || has_cron ||
   fail 'No cron runs here, so nothing would be saved later. On Alpine: rc-update add crond; rc-service crond start'
 

@@ -15,12 +15,12 @@ if [ "$how" != begin ]; then
   status=$?
   [ "$status" -eq 0 ] || [ -z "$how" ] || exit "$status"
 fi
-. ./is-busy.sh
+. ../../../hosts/scripts/is-busy.sh
 [ -n "$how" ] || ! is_busy || exit "$status"
 . ./settings
 . ./open-copies.sh
-. ./to-number.sh
-. ./is-read-only.sh
+. ../../../hosts/scripts/to-number.sh
+. ../../../hosts/scripts/is-read-only.sh
 
 # Another run may be at work.
 exec 9>"$secrets/lock"

@@ -1,7 +1,7 @@
 /** Judges whether a host would write to the owner. Pure, and light: the health pane loads it. */
-import { t } from '../base/language.ts';
-import { formatMoment } from '../etcd/snapshot-file.ts';
-import { readLastResult } from './timer-result.ts';
+import { t } from '../../base/language.ts';
+import { formatMoment } from '../../etcd/snapshot-file.ts';
+import { readLastResult } from '../../plan/timer-result.ts';
 
 /** Milliseconds. While all is well the result is written every hour, to spare SD cards. */
 const GRACE_MS = 2 * 60 * 60 * 1000;

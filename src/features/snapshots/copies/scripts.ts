@@ -1,9 +1,9 @@
 /** Copies of snapshots outside of the cluster, which restic encrypts. */
 
-import { fillScript } from '../../base/fill-script.ts';
-import { COPIES, SNAPSHOTS } from '../../etcd/host-timers.ts';
+import { fillScript } from '../../../base/fill-script.ts';
+import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';
+import { FIXED_PATH } from '../../../hosts/scripts/path.ts';
 import copyTemplate from './copies.sh';
-import { FIXED_PATH } from './path.ts';
 import readCopiesTemplate from './read-copies.sh';
 
 /** By this tag only its own copies are listed and deleted. */

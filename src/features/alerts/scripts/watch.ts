@@ -1,8 +1,8 @@
 /** The alert script, by which the hosts of a cluster monitor each other. */
 
-import { fillScript } from '../../base/fill-script.ts';
-import { GRACE, NOTIFY } from '../../etcd/host-timers.ts';
-import { FIXED_PATH } from './path.ts';
+import { fillScript } from '../../../base/fill-script.ts';
+import { GRACE, NOTIFY } from '../../../etcd/host-timers.ts';
+import { FIXED_PATH } from '../../../hosts/scripts/path.ts';
 import watchTemplate from './watch.sh';
 import { CAUSE_VALUES } from './watch-cause.ts';
 import { ALERT_KINDS, JUDGE } from './watch-judge.ts';

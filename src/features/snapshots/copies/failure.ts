@@ -1,9 +1,9 @@
 /** Judges whether the hosts copy their snapshots out of the cluster. Pure, and light: the health pane loads it. */
-import { formatList } from '../base/format.ts';
-import { t } from '../base/language.ts';
-import { GRACE } from '../etcd/host-timers.ts';
-import { formatMoment } from '../etcd/snapshot-file.ts';
-import { getSnapshotInterval, type SnapshotSettings } from '../profile/snapshots-schema.ts';
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { GRACE } from '../../../etcd/host-timers.ts';
+import { formatMoment } from '../../../etcd/snapshot-file.ts';
+import { getSnapshotInterval, type SnapshotSettings } from '../../../profile/snapshots-schema.ts';
 
 /** What a host reported last. */
 export interface CopyResult {

@@ -1,8 +1,8 @@
 /** Snapshots that a host takes of its own member. */
 
-import { fillScript } from '../../base/fill-script.ts';
-import { SNAPSHOTS } from '../../etcd/host-timers.ts';
-import { FIXED_PATH } from './path.ts';
+import { fillScript } from '../../../base/fill-script.ts';
+import { SNAPSHOTS } from '../../../etcd/host-timers.ts';
+import { FIXED_PATH } from '../../../hosts/scripts/path.ts';
 import snapshotTemplate from './snapshot-timer.sh';
 
 /**

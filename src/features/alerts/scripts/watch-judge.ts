@@ -1,6 +1,6 @@
 /** The awk program by which the alert script decides what to report. */
 
-import { fillScript } from '../../base/fill-script.ts';
+import { fillScript } from '../../../base/fill-script.ts';
 import judgeTemplate from './watch-judge.awk';
 
 /** Each has the texts `say_KIND` and `next_KIND` in the script's settings. */

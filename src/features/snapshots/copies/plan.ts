@@ -1,21 +1,17 @@
 /** Plans the copies of snapshots outside of the cluster, which the hosts' timer for snapshots makes. */
 import { posix } from 'node:path';
-import { t } from '../base/language.ts';
-import { sha256 } from '../base/sha256.ts';
-import { COPIES, COPY_SECRETS, type CopySecrets, SNAPSHOTS } from '../etcd/host-timers.ts';
-import { parseCopyPlace } from '../profile/copies-schema.ts';
-import type { Profile } from '../profile/schema.ts';
-import { findCopyFailure, readCopyResult } from './copy-failure.ts';
-import { warn } from './finding.ts';
-import type { Check } from './preflight/check.ts';
-import type { ClusterView, HostView } from './view.ts';
+import { t } from '../../../base/language.ts';
+import { sha256 } from '../../../base/sha256.ts';
+import { COPIES, COPY_SECRETS, type CopySecrets, SNAPSHOTS } from '../../../etcd/host-timers.ts';
+import { warn } from '../../../plan/finding.ts';
+import type { Check } from '../../../plan/preflight/check.ts';
+import type { ClusterView, HostView } from '../../../plan/view.ts';
+import { parseCopyPlace } from '../../../profile/copies-schema.ts';
+import { findCopyFailure, readCopyResult } from './failure.ts';
 
 /** Saves, and copies the newest snapshot. */
 export const COPY_FILE = posix.join(SNAPSHOTS.folder, 'copy.sh');
 export const COPY_SECRET_FILES = COPY_SECRETS.map((name) => posix.join(COPIES.folder, name));
-
-export const listCopyFiles = ({ snapshots }: Pick<Profile, 'snapshots'>): string[] =>
-  snapshots?.copies ? [COPY_FILE, COPIES.result] : [];
 
 /** @returns those that this place needs */
 export function pickCopySecrets(to: string, all: CopySecrets): CopySecrets {

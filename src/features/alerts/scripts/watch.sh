@@ -45,12 +45,12 @@ finish() {
   exit 0
 }
 
-. ./is-busy.sh
+. ../../../hosts/scripts/is-busy.sh
 if [ "$how" = first ]; then changed=yes; elif is_busy; then exit 0; fi
 # After a setup that failed it tries the same again: without a message that arrived nothing shows that it can write.
 if [ "$how" = first ] || grep -q '^unready ' last 2>/dev/null; then
   for program_needed in curl openssl; do command -v $program_needed >/dev/null || fail "$program_needed is not installed there"; done
-  . ./has-cron.sh
+  . ../../../hosts/scripts/has-cron.sh
   has_cron || fail 'No cron runs here, so nothing would be noticed. On Alpine: rc-update add crond; rc-service crond start'
   # Once for each way, and not again with each new version of this script.
   proof=$(printf '%s\n' "$service ${url-} ${topic-} ${to-} ${program-}" | cat - secret | cksum)
@@ -67,9 +67,9 @@ if [ "$how" = first ] || grep -q '^unready ' last 2>/dev/null; then
   finish 'The way was tested.'
 fi
 
-. ./to-seconds.sh
-. ./to-number.sh
-. ./is-read-only.sh
+. ../../../hosts/scripts/to-seconds.sh
+. ../../../hosts/scripts/to-number.sh
+. ../../../hosts/scripts/is-read-only.sh
 . ./find-cause.sh
 ask() { curl -q -g -s --noproxy '*' --cacert "$ca" --cert "$cert" --key "$key" "$@"; }
 # has_health URL QUERY VALUE

@@ -1,28 +1,44 @@
-/** Plans the messages by which hosts call for help by themselves. */
+/** Plans the job by which hosts send alerts. */
 
 import { posix } from 'node:path';
-import { formatList } from '../base/format.ts';
-import { t } from '../base/language.ts';
-import { sha256 } from '../base/sha256.ts';
-import { NOTIFY } from '../etcd/host-timers.ts';
-import { findService, isUnencrypted, needsSecret } from '../profile/notify-services.ts';
-import type { Profile } from '../profile/schema.ts';
-import { planAction } from './action.ts';
-import { warn } from './finding.ts';
-import { isTimerOff, planTimerEnd } from './host-timers.ts';
-import type { Check } from './preflight/check.ts';
-import { findSilence } from './silence.ts';
-import { explainUpdate, isSetUp, readLastResult } from './timer-result.ts';
-import type { Action } from './types.ts';
-import type { ClusterView, HostView } from './view.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { sha256 } from '../../base/sha256.ts';
+import type { HostTimerFiles } from '../../etcd/host-timers.ts';
+import { NOTIFY } from '../../etcd/host-timers.ts';
+import { planAction } from '../../plan/action.ts';
+import { warn } from '../../plan/finding.ts';
+import { type JobHost, type JobPlan, LAST_ROUND } from '../../plan/host-jobs.ts';
+import { isTimerOff, planTimerRemoval } from '../../plan/host-timers.ts';
+import type { Check } from '../../plan/preflight/check.ts';
+import { explainUpdate, isSetUp, readLastResult } from '../../plan/timer-result.ts';
+import type { Action } from '../../plan/types.ts';
+import type { ClusterView, HostView } from '../../plan/view.ts';
+import { findService, isUnencrypted, needsSecret } from '../../profile/notify-services.ts';
+import { findSilence } from './failure.ts';
+
+declare module '../../plan/types.ts' {
+  interface FeatureActions {
+    /** The service's secret is added when the files are written. */
+    'host-notify': HostTimerFiles;
+  }
+}
+
+declare module '../../plan/input.ts' {
+  interface JobInput {
+    /** The job's files by member name; absent while alerts are off. */
+    hostNotices?: Record<string, HostTimerFiles>;
+    /** SHA-256 of the service's new secret, if there is one. */
+    notifySecret?: string;
+  }
+}
 
 export const WATCH_FILE = posix.join(NOTIFY.folder, 'watch.sh');
 /** The service's password, token or address; empty if it needs none. */
 export const SECRET_FILE = posix.join(NOTIFY.folder, 'secret');
 
-/** One path is enough to notice a timer that the profile no longer asks for. */
-export const listNotifyFiles = ({ notify }: Profile): string[] =>
-  notify ? [NOTIFY.settings, WATCH_FILE, NOTIFY.result, ...Object.values(NOTIFY.starters)] : [NOTIFY.settings];
+const planRemoval = (host: JobHost, why: string): Action[] =>
+  planTimerRemoval(NOTIFY, host, { id: 'host-notify-end', title: t`end the messages by the host itself`, why });
 
 /** A new host gets the secret from another one. */
 const knowsSecret = ({ input: { profile, notifySecret }, hosts }: ClusterView): boolean =>
@@ -30,13 +46,11 @@ const knowsSecret = ({ input: { profile, notifySecret }, hosts }: ClusterView): 
   (profile.notify !== undefined && needsSecret(profile.notify) === 'no') ||
   hosts.some(({ facts }) => facts.files[SECRET_FILE] !== undefined);
 
-/** In a last round, when each member runs. */
-export function planHostNotices(cluster: ClusterView, view: HostView): Action[] {
+function planHostNotices(cluster: ClusterView, view: HostView): Action[] {
   const { profile, hostNotices, notifySecret } = cluster.input;
   const { name, facts, layout } = view;
   if (layout.kind === 'embedded') return [];
-  if (profile.notify === undefined)
-    return planTimerEnd(view, t`The profile does not ask for them (any more).`, { only: NOTIFY });
+  if (profile.notify === undefined) return planRemoval(view, t`The profile does not ask for them (any more).`);
   const wanted = hostNotices?.[name];
   if (wanted === undefined || !knowsSecret(cluster)) return [];
   const stale = wanted.files.filter(({ path, text }) => facts.files[path]?.content !== text);
@@ -53,7 +67,7 @@ export function planHostNotices(cluster: ClusterView, view: HostView): Action[] 
     commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
     files: wanted.files,
     start: wanted.start,
-    round: 4,
+    round: LAST_ROUND,
   });
 }
 
@@ -69,7 +83,7 @@ const checkEncryption: Check = ({ input: { profile, notifySecret }, hosts }) => 
 };
 
 /** The cluster works, so these are warnings. */
-export const checkHostNotices: Check = (cluster) => {
+const checkHostNotices: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
   const { notify } = input.profile;
   if (notify === undefined) return [];
@@ -97,4 +111,17 @@ export const checkHostNotices: Check = (cluster) => {
     });
   });
   return [failures, checkEncryption(cluster)];
+};
+
+export const ALERTS_PLAN: JobPlan = {
+  timer: NOTIFY,
+  isEnabled: ({ notify }) => notify !== undefined,
+  listFiles: () => ({
+    files: [NOTIFY.settings, WATCH_FILE, NOTIFY.result, ...Object.values(NOTIFY.starters)],
+    secrets: [SECRET_FILE],
+  }),
+  listTools: () => ['curl', 'openssl'],
+  check: checkHostNotices,
+  plan: planHostNotices,
+  planRemoval,
 };

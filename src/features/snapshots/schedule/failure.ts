@@ -1,9 +1,9 @@
 /** Judges whether a host saves its member's data as the profile asks. Pure, and light: the health pane loads it. */
-import { t } from '../base/language.ts';
-import { GRACE } from '../etcd/host-timers.ts';
-import { formatMoment } from '../etcd/snapshot-file.ts';
-import { getSnapshotInterval, type SnapshotSettings } from '../profile/snapshots-schema.ts';
-import { readLastResult } from './timer-result.ts';
+import { t } from '../../../base/language.ts';
+import { GRACE } from '../../../etcd/host-timers.ts';
+import { formatMoment } from '../../../etcd/snapshot-file.ts';
+import { readLastResult } from '../../../plan/timer-result.ts';
+import { getSnapshotInterval, type SnapshotSettings } from '../../../profile/snapshots-schema.ts';
 
 /** The newest good snapshot on a host. */
 export interface HostSnapshot {

@@ -1,7 +1,7 @@
 ## How the alert script talks to the alert service.
 ##
 ## `send FILE` and `check_login` fail unless the service has accepted the request; `why` then prints the reason.
-. ./root-only.sh
+. ../../../hosts/scripts/root-only.sh
 
 escape() { tr -d '\000-\011\013-\037' | sed 's/["\\]/\\&/g'; }
 json() { escape | awk '{ printf "%s%s", between, $0; between = "\\n" }'; }

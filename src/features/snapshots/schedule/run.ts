@@ -1,17 +1,17 @@
 /** `snapshot schedule`: writes into the profile how often hosts save the data, and replays it. */
 
-import { WizardError } from '../../base/errors.ts';
-import { t } from '../../base/language.ts';
-import { quote } from '../../base/quote.ts';
-import { REPLAY } from '../../engine/options.ts';
-import type { CommandIo } from '../../frontends/io.ts';
-import type { RunEnd } from '../../frontends/run-types.ts';
-import type { ProfileFile } from '../../profile/schema.ts';
-import type { LoadedProfile } from '../../profile/store.ts';
-import { createOwnFileError, parseChangedProfile } from '../../runner/profile-edit.ts';
-import type { OperationRequest } from '../../runner/run.ts';
-import { type CopyAccessOptions, withCopyAccess } from './copies/access.ts';
-import { checkCopyAccount, resolveCopyPlace } from './copies/place.ts';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import { REPLAY } from '../../../engine/options.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import type { RunEnd } from '../../../frontends/run-types.ts';
+import type { ProfileFile } from '../../../profile/schema.ts';
+import type { LoadedProfile } from '../../../profile/store.ts';
+import { createOwnFileError, parseChangedProfile } from '../../../runner/profile-edit.ts';
+import type { OperationRequest } from '../../../runner/run.ts';
+import { type CopyAccessOptions, withCopyAccess } from '../copies/access.ts';
+import { checkCopyAccount, resolveCopyPlace } from '../copies/place.ts';
 
 export interface ScheduleOptions extends CopyAccessOptions {
   every?: string;

@@ -1,21 +1,21 @@
 /** The files by which a host saves its member's data. Pure. */
 import { posix } from 'node:path';
-import type { HostFacts } from '../base/facts.ts';
-import { quote } from '../base/quote.ts';
-import { sha256 } from '../base/sha256.ts';
-import type { HostTimerFiles } from '../etcd/host-timers.ts';
-import { COPIES, type CopySecrets, SNAPSHOTS } from '../etcd/host-timers.ts';
-import { listMembers } from '../etcd/members.ts';
-import { renderHeader } from '../etcd/render.ts';
-import { COPY_SCRIPT } from '../hosts/scripts/copies.ts';
-import { SNAPSHOT_SCRIPT } from '../hosts/scripts/snapshot-timer.ts';
-import { COPY_FILE, knowsCopySecrets } from '../plan/host-copies.ts';
-import { SAVE_SCRIPT } from '../plan/host-snapshots.ts';
-import { renderStarter } from '../plan/host-timers.ts';
-import { type CopySettings, describeSshLogin, getRepository, parseCopyPlace } from '../profile/copies-schema.ts';
-import type { Profile } from '../profile/schema.ts';
-import { getSnapshotFolder, getSnapshotInterval, type SnapshotSettings } from '../profile/snapshots-schema.ts';
-import { getLayout } from '../runtimes/layout.ts';
+import type { HostFacts } from '../../../base/facts.ts';
+import { quote } from '../../../base/quote.ts';
+import { sha256 } from '../../../base/sha256.ts';
+import type { HostTimerFiles } from '../../../etcd/host-timers.ts';
+import { COPIES, type CopySecrets, SNAPSHOTS } from '../../../etcd/host-timers.ts';
+import { listMembers } from '../../../etcd/members.ts';
+import { renderHeader } from '../../../etcd/render.ts';
+import { renderStarter } from '../../../plan/host-timers.ts';
+import { type CopySettings, describeSshLogin, getRepository, parseCopyPlace } from '../../../profile/copies-schema.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { getSnapshotFolder, getSnapshotInterval, type SnapshotSettings } from '../../../profile/snapshots-schema.ts';
+import { getLayout } from '../../../runtimes/layout.ts';
+import { COPY_FILE, knowsCopySecrets } from '../copies/plan.ts';
+import { COPY_SCRIPT } from '../copies/scripts.ts';
+import { SAVE_SCRIPT } from './plan.ts';
+import { SNAPSHOT_SCRIPT } from './script.ts';
 
 type Facts = Pick<HostFacts, 'host' | 'init' | 'package' | 'files'>;
 

@@ -1,0 +1,42 @@
+/** Whether the hosts could send alerts, for the health report. */
+import { t } from '../../base/language.ts';
+import { formatMoment } from '../../base/time.ts';
+import { NOTIFY } from '../../etcd/host-timers.ts';
+import type { FeatureCheck } from '../../health/types.ts';
+import { readLastResult } from '../../plan/timer-result.ts';
+import type { Profile } from '../../profile/schema.ts';
+import { type Connections, createTimerCheck } from '../../runner/check-timers.ts';
+import { findSilence } from './failure.ts';
+
+export function createAlertsCheck(profile: Profile, connections: Connections): FeatureCheck {
+  const check = createTimerCheck(profile, connections, {
+    timer: NOTIFY,
+    findFailure: findSilence,
+    findLast(result) {
+      const last = readLastResult(result);
+      return last?.state === 'ok' ? last.at : undefined;
+    },
+  });
+  return async () => {
+    const { failures, lastAt: at, unknown } = await check();
+    return {
+      failures: [...failures].map(([member, why]) => ({
+        member,
+        field: 'notifyFailure',
+        why,
+        text: t`its host could not write to you now. ${why}`,
+      })),
+      successes:
+        at === undefined
+          ? []
+          : [
+              {
+                field: 'notify',
+                at,
+                text: t`The hosts last looked after each other at ${formatMoment(at)}.`,
+              },
+            ],
+      unchecked: unknown && t`whether the hosts could write to you could not be checked: ${unknown}`,
+    };
+  };
+}

@@ -1,0 +1,77 @@
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { registerSecret } from '../../base/secrets/known.ts';
+import { sha256 } from '../../base/sha256.ts';
+import { findOnHosts, ROOT, setUpTimer } from '../../engine/apply/host-timers.ts';
+import type { ApplyContext, HostJob } from '../../engine/options.ts';
+import { NOTIFY } from '../../etcd/host-timers.ts';
+import type { ActionOf } from '../../plan/types.ts';
+import { isValidSecret, needsSecret } from '../../profile/notify-services.ts';
+import { ALERTS_PLAN, SECRET_FILE } from './plan.ts';
+
+declare module '../../engine/options.ts' {
+  interface JobSecrets {
+    /** A new password, token or address of the alert service, for all hosts. Absent: they keep theirs. */
+    notifySecret?: string;
+  }
+}
+
+export const alertsJob: HostJob = {
+  ...ALERTS_PLAN,
+  async loadSecrets(profile, state, given) {
+    // Some hosts may still have the secret that an interrupted `notify` was to replace.
+    const isInterrupted = (await state.operations.read()).some(({ kind }) => kind === 'alerts');
+    const notifySecret = given.notifySecret ?? (isInterrupted ? await state.notifySecret.read(profile) : undefined);
+    return notifySecret === undefined ? {} : { notifySecret };
+  },
+  async readInput({ profile, state, notifySecret }, facts) {
+    // The hosts' secret comes first: another computer may have changed it.
+    const isOnHosts = facts.some(({ files }) => files[SECRET_FILE] !== undefined);
+    const secret = notifySecret ?? (isOnHosts ? undefined : await state.notifySecret.read(profile));
+    return {
+      ...(profile.notify && {
+        hostNotices: await (await import('./host-files.ts')).renderHostNotices(profile, profile.notify, facts),
+      }),
+      ...(secret !== undefined && { notifySecret: sha256(secret) }),
+    };
+  },
+  record: ({ profile, state, notifySecret }) => state.notifySecret.update(profile, notifySecret),
+  steps: { 'host-notify': setUpHostNotices },
+};
+
+/** Sends a test message, which shows that the service takes it from this host. */
+export async function setUpHostNotices(context: ApplyContext, action: ActionOf<'host-notify'>): Promise<void> {
+  const content = Buffer.from(context.notifySecret ?? (await findNotifySecret(context, action.host)));
+  await setUpTimer(context, NOTIFY, action, {
+    folderMode: 0o755,
+    secrets: [{ path: SECRET_FILE, content, mode: 0o600, ...ROOT }],
+    script: 'watch.sh first',
+    step: t`messages by the host`,
+    what: t`it cannot write to you`,
+    next: t`The cluster is up. Correct the cause and run the same command again, or take "notify" out of the profile.`,
+  });
+}
+
+/** From a host, else this computer's copy. @throws WizardError if none fits the service */
+async function findNotifySecret(context: ApplyContext, host: string): Promise<string> {
+  const { profile, signal } = context;
+  const { notify } = profile;
+  if (notify === undefined || needsSecret(notify) === 'no') return '';
+  const found = await findOnHosts(context, host, async (transport) => {
+    const { code, stdout } = await transport.exec('cat -- "$1" 2>/dev/null', {
+      args: [SECRET_FILE],
+      privileged: true,
+      signal,
+      label: t`read the password or token that another host has`,
+    });
+    // An editor may have added the line break.
+    const secret = stdout.toString().replace(/\n$/, '');
+    registerSecret(secret);
+    return code === 0 && isValidSecret(notify, secret) ? secret : undefined;
+  });
+  const secret = found ?? (await context.state.notifySecret.read(profile));
+  if (secret !== undefined && isValidSecret(notify, secret)) return secret;
+  throw new WizardError('state', t`No host has a valid password or token for ${notify.to}.`, {
+    next: [t`To give it to them:`, `etcd-wizard notify ${profile.name}`],
+  });
+}

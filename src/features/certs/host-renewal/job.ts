@@ -1,0 +1,45 @@
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { ROOT, setUpTimer } from '../../../engine/apply/host-timers.ts';
+import type { ApplyContext, HostJob } from '../../../engine/options.ts';
+import { RENEWAL } from '../../../etcd/host-timers.ts';
+import type { ActionOf } from '../../../plan/types.ts';
+import { LOGIN_FILE, RENEWAL_PLAN } from './plan.ts';
+
+export const renewalJob: HostJob = {
+  ...RENEWAL_PLAN,
+  async readInput({ profile }, facts, { resolved }) {
+    const { vault } = profile.ca;
+    if (!vault?.renewOnHosts) return {};
+    const [{ renderHostRenewal }, { readTrustedCas }] = await Promise.all([
+      import('../../../ca/vault/host-renewal.ts'),
+      import('../../../ca/vault/trusted-cas.ts'),
+    ]);
+    const caPem = vault.caFile && `${(await readTrustedCas(vault.caFile, Date.now())).join('\n')}\n`;
+    const shared = { profile, vault, caPem, keyAlgorithms: resolved?.keyAlgorithms };
+    return {
+      hostRenewals: Object.fromEntries(
+        facts.map(({ host, init, package: { manager } }) => [
+          host,
+          renderHostRenewal({ ...shared, host, init, isAlpine: manager === 'apk' }),
+        ]),
+      ),
+    };
+  },
+  steps: { 'host-renewal': setUpHostRenewal },
+};
+
+/** Writes root's files with the host's login, starts the timer, and has the host log in once. */
+export async function setUpHostRenewal(context: ApplyContext, action: ActionOf<'host-renewal'>): Promise<void> {
+  const login = await context.source.getHostLogin?.(action.host);
+  if (login === undefined) throw new WizardError('bug', t`${context.profile.name} has no logins for its hosts.`);
+  const secret = { path: LOGIN_FILE, content: Buffer.from(login), mode: 0o600, ...ROOT };
+  await setUpTimer(context, RENEWAL, action, {
+    folderMode: 0o700,
+    secrets: [secret],
+    script: 'renew.sh check',
+    step: t`renewal by the host`,
+    what: t`it cannot renew its certificates by itself`,
+    next: t`The cluster is up, and its certificates are valid. Correct the cause, or set renewOnHosts: false under ca.vault.`,
+  });
+}

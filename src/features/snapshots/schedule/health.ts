@@ -1,0 +1,60 @@
+/** Whether the hosts save and copy snapshots, for the health report. */
+import { t } from '../../../base/language.ts';
+import { formatMoment } from '../../../base/time.ts';
+import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';
+import type { FeatureCheck, Success } from '../../../health/types.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import type { SnapshotSettings } from '../../../profile/snapshots-schema.ts';
+import { type Connections, createTimerCheck } from '../../../runner/check-timers.ts';
+import { findCopyFailure, findNewestCopy, readCopyResult } from '../copies/failure.ts';
+import { findSnapshotFailure, readHostSnapshot } from './failure.ts';
+
+export function createSnapshotCheck(
+  profile: Profile,
+  settings: SnapshotSettings,
+  connections: Connections,
+): FeatureCheck {
+  const check = createTimerCheck(profile, connections, {
+    timer: SNAPSHOTS,
+    more: settings.copies ? [COPIES.result] : [],
+    findFailure: (result, now) => findSnapshotFailure(result, settings, now),
+    findLast: (result) => readHostSnapshot(result)?.at,
+  });
+  return async () => {
+    const { results, failures, lastAt, unknown } = await check();
+    const copies = new Map(
+      [...results].flatMap(([host, text]) => {
+        const result = readCopyResult(text);
+        return result === undefined ? [] : [[host, result] as const];
+      }),
+    );
+    const copyFailure =
+      settings.copies && results.size > 0 && findCopyFailure(copies, settings, Date.now(), profile.hosts.length);
+    return {
+      failures: [...failures].map(([member, why]) => ({
+        member,
+        field: 'snapshotFailure',
+        why,
+        text: t`its host saves no snapshots now. ${why}`,
+      })),
+      successes: [...describeSave(lastAt), ...describeCopy(findNewestCopy(copies.values()))],
+      unchecked: unknown && t`whether the hosts save snapshots could not be checked: ${unknown}`,
+      warnings: copyFailure ? [t`no snapshot was copied elsewhere lately. ${copyFailure}`] : [],
+    };
+  };
+}
+
+const describeSave = (at: number | undefined): Success[] =>
+  at === undefined ? [] : [{ field: 'snapshot', at, text: t`The hosts last saved the data at ${formatMoment(at)}.` }];
+
+const describeCopy = (at: number | undefined): Success[] =>
+  at === undefined
+    ? []
+    : [
+        {
+          field: 'copy',
+          at,
+          isDetail: true,
+          text: t`The newest copy elsewhere has the data of ${formatMoment(at)}.`,
+        },
+      ];

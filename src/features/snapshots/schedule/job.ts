@@ -1,0 +1,115 @@
+/** The job by which hosts save snapshots, and copy them out of the cluster. */
+import { posix } from 'node:path';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { findOnHosts, ROOT, setUpTimer } from '../../../engine/apply/host-timers.ts';
+import { runScript } from '../../../engine/apply/run-on.ts';
+import type { ApplyContext, HostJob } from '../../../engine/options.ts';
+import type { CopySecrets } from '../../../etcd/host-timers.ts';
+import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';
+import { readCopySecrets } from '../../../hosts/copy-secrets.ts';
+import type { RemoteFile } from '../../../hosts/transport.ts';
+import type { ActionOf } from '../../../plan/types.ts';
+import { readCopyResult } from '../copies/failure.ts';
+import { COPY_FILE, hashCopySecrets, pickCopySecrets } from '../copies/plan.ts';
+import { SNAPSHOT_PLAN } from './plan.ts';
+
+declare module '../../../engine/options.ts' {
+  interface JobSecrets {
+    /** For copies of snapshots. Absent: only the hosts may have them. */
+    copySecrets?: CopySecrets;
+  }
+}
+
+export const snapshotJob: HostJob = {
+  ...SNAPSHOT_PLAN,
+  async loadSecrets({ snapshots }, state, given) {
+    const copies = snapshots?.copies;
+    const secrets = copies && (given.copySecrets ?? (await state.copies.read()));
+    return secrets ? { copySecrets: pickCopySecrets(copies.to, secrets) } : {};
+  },
+  readInput: async ({ profile, copySecrets }, facts) => ({
+    ...(profile.snapshots && {
+      hostSnapshots: (await import('./host-files.ts')).renderHostSnapshots(
+        profile,
+        profile.snapshots,
+        facts,
+        copySecrets,
+      ),
+    }),
+    ...(copySecrets && { copySecrets: hashCopySecrets(copySecrets) }),
+  }),
+  steps: { 'host-snapshots': setUpHostSnapshots },
+};
+
+/** Small data are saved at once, and copied. */
+export async function setUpHostSnapshots(context: ApplyContext, action: ActionOf<'host-snapshots'>): Promise<void> {
+  const { host, files } = action;
+  const copies = files.some(({ path }) => path === COPY_FILE);
+  await setUpTimer(context, SNAPSHOTS, action, {
+    folderMode: 0o755,
+    ...(copies && { secretFolder: COPIES.folder }),
+    secrets: copies ? await listCopyFiles(context, host) : [],
+    script: 'save.sh first',
+    step: t`snapshots by the host`,
+    what: t`it cannot save the data of its member by itself`,
+    next: t`The cluster is up. Correct the cause and run the same command again, or take "snapshots" out of the profile.`,
+  });
+  if (copies) await inTurn(context, () => beginCopies(context, host));
+}
+
+/** With an empty result: the last one may be about another place. */
+async function listCopyFiles(context: ApplyContext, host: string): Promise<RemoteFile[]> {
+  const { profile, signal } = context;
+  const secrets =
+    context.copySecrets ?? (await findOnHosts(context, host, (each) => readCopySecrets(each, { signal })));
+  if (secrets === undefined)
+    throw new WizardError('state', t`No host has a valid password for the copies.`, {
+      next: [t`To give it to them:`, `etcd-wizard snapshot schedule ${profile.name} --copy-password-file FILE`],
+    });
+  return [
+    { path: COPIES.result, content: Buffer.alloc(0), mode: 0o644, ...ROOT },
+    ...Object.entries(secrets).map(([name, text]) => ({
+      path: posix.join(COPIES.folder, name),
+      content: Buffer.from(text),
+      mode: 0o600,
+      ...ROOT,
+    })),
+  ];
+}
+
+async function beginCopies(context: ApplyContext, host: string): Promise<void> {
+  const { transports, signal, profile } = context;
+  const to = profile.snapshots?.copies?.to;
+  await runScript(context, host, `"$1"/copy.sh begin`, {
+    args: [SNAPSHOTS.folder],
+    timeoutMs: 10 * 60_000,
+    step: t`copies of snapshots by the host`,
+    what: t`it cannot copy its snapshots to ${to}`,
+    explain: (output) => output.trim().split('\n').at(-1),
+    next: [t`The cluster is up, and the host saves its data. Correct the cause and run the same command again.`],
+  });
+  const label = t`read the result of the copies`;
+  const results = await Promise.all(
+    [...transports.values()].map((transport) =>
+      transport.exec('cat -- "$1"', { args: [COPIES.result], signal, label }),
+    ),
+  );
+  // The last one knows.
+  const isWhole = results.length === profile.hosts.length;
+  if (isWhole && results.every(({ stdout }) => readCopyResult(stdout.toString())?.state === 'absent'))
+    throw new WizardError('remote', t`No host has a disk of its own at ${to}, so nothing is copied.`, {
+      next: [t`Mount it at one of them, then on that host:`, `sudo ${COPY_FILE} begin`],
+    });
+}
+
+const TURNS = new WeakMap<ApplyContext, Promise<void>>();
+/** Two hosts that begin at once would spoil the place of the copies. */
+function inTurn(context: ApplyContext, work: () => Promise<void>): Promise<void> {
+  const done = (TURNS.get(context) ?? Promise.resolve()).then(work);
+  TURNS.set(
+    context,
+    done.catch(() => undefined),
+  );
+  return done;
+}

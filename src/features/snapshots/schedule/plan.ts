@@ -1,0 +1,131 @@
+/** Plans the snapshots that hosts take of their members by themselves. */
+
+import { posix } from 'node:path';
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import type { HostTimerFiles } from '../../../etcd/host-timers.ts';
+import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';
+import { planAction } from '../../../plan/action.ts';
+import { warn } from '../../../plan/finding.ts';
+import { type JobHost, type JobPlan, LAST_ROUND } from '../../../plan/host-jobs.ts';
+import { isTimerOff, planTimerRemoval } from '../../../plan/host-timers.ts';
+import type { Check } from '../../../plan/preflight/check.ts';
+import { explainUpdate, isSetUp, readLastResult } from '../../../plan/timer-result.ts';
+import type { Action } from '../../../plan/types.ts';
+import type { ClusterView, HostView } from '../../../plan/view.ts';
+import { parseCopyPlace } from '../../../profile/copies-schema.ts';
+import { getSnapshotFolder } from '../../../profile/snapshots-schema.ts';
+import {
+  COPY_FILE,
+  COPY_SECRET_FILES,
+  checkHostCopies,
+  explainMissingCopies,
+  knowsCopySecrets,
+} from '../copies/plan.ts';
+import { findSnapshotFailure } from './failure.ts';
+
+declare module '../../../plan/types.ts' {
+  interface FeatureActions {
+    /** The secrets for copies are added when the files are written. */
+    'host-snapshots': HostTimerFiles;
+  }
+}
+
+declare module '../../../plan/input.ts' {
+  interface JobInput {
+    /** The job's files by member name; absent without a schedule. */
+    hostSnapshots?: Record<string, HostTimerFiles>;
+    /** SHA-256 of the secrets for copies, by path on the hosts. Absent: this computer does not have them. */
+    copySecrets?: Record<string, string>;
+  }
+}
+
+export const SAVE_SCRIPT = posix.join(SNAPSHOTS.folder, 'save.sh');
+
+/** When the job ends everywhere, the hosts may be the last place that has the password of the copies. */
+function planRemoval(host: JobHost, why: string, keepsPassword: boolean): Action[] {
+  const settings = host.facts.files[SNAPSHOTS.settings]?.content ?? '';
+  const folder = /^folder=(.*)$/m.exec(settings)?.[1];
+  const removal = {
+    id: 'host-snapshots-end',
+    title: t`end the snapshots by the host itself`,
+    why: folder === undefined ? why : t`${why} The snapshots stay in ${folder}.`,
+  };
+  if (folder === undefined || !/^copy_to=/m.test(settings)) return planTimerRemoval(SNAPSHOTS, host, removal);
+  const password = `${folder}/copies-password`;
+  // On a host that leaves, the password would open all future copies.
+  if (!keepsPassword) return planTimerRemoval(SNAPSHOTS, host, { ...removal, cleanup: [`rm -f ${password}`] });
+  return planTimerRemoval(SNAPSHOTS, host, {
+    ...removal,
+    why: t`${removal.why} The password of the copies stays in ${password}.`,
+    cleanup: [`cp -p ${COPIES.folder}/password ${password} || true`],
+  });
+}
+
+/** The first snapshot is taken at once. */
+function planHostSnapshots(cluster: ClusterView, view: HostView): Action[] {
+  const { profile, hostSnapshots, copySecrets } = cluster.input;
+  const { name, facts, layout } = view;
+  const { snapshots } = profile;
+  if (layout.kind === 'embedded') return [];
+  if (snapshots === undefined) return planRemoval(view, t`The profile does not ask for them (any more).`, true);
+  const wanted = hostSnapshots?.[name];
+  const stale = wanted?.files.filter(({ path, text }) => facts.files[path]?.content !== text) ?? [];
+  const last = readLastResult(facts.files[SNAPSHOTS.result]?.content);
+  const copies = explainMissingCopies(cluster, view);
+  const isDone = stale.length === 0 && isSetUp(last) && !isTimerOff(facts, SNAPSHOTS) && copies === undefined;
+  if (wanted === undefined || isDone) return [];
+  const copiedTo = knowsCopySecrets(copySecrets, cluster.input.facts) ? snapshots.copies?.to : undefined;
+  const period = snapshots.every === '1d' ? t`every day` : t`every ${snapshots.every}`;
+  return planAction('host-snapshots', name, {
+    title: t`have the host save the data by itself, ${period}, into ${getSnapshotFolder(profile.name, snapshots)}${copiedTo === undefined ? '' : t`, and copy it to ${copiedTo}`}`,
+    why:
+      last?.state === 'unready'
+        ? t`The last attempt failed. ${last.text}`
+        : stale.length > 0 || !isSetUp(last)
+          ? (explainUpdate(stale, last) ?? t`The profile asks for it (snapshots).`)
+          : (copies ?? t`Its timer does not start at boot.`),
+    commands: [...(stale.length > 0 ? [`# ${formatList(stale.map(({ path }) => path))}`] : []), ...wanted.start],
+    files: wanted.files,
+    start: wanted.start,
+    round: LAST_ROUND,
+  });
+}
+
+/** The cluster works, so this is a warning. A host without the timer gets it by this plan. */
+const checkHostSnapshots: Check = ({ input: { profile, now }, hosts }) =>
+  hosts.flatMap(({ name, facts }) => {
+    const result = facts.files[SNAPSHOTS.result]?.content;
+    const why =
+      profile.snapshots && isSetUp(readLastResult(result)) && findSnapshotFailure(result, profile.snapshots, now);
+    if (!why) return [];
+    return warn('host-snapshot-failed', [name], {
+      what: t`${name} could not save the data of its member.`,
+      why,
+      remedy: [t`It tries again every hour. To try at once, on that host:`, `sudo ${SAVE_SCRIPT} now`],
+    });
+  });
+
+export const SNAPSHOT_PLAN: JobPlan = {
+  timer: SNAPSHOTS,
+  isEnabled: ({ snapshots }) => snapshots !== undefined,
+  listFiles: ({ snapshots }) => ({
+    files: [
+      SNAPSHOTS.settings,
+      SAVE_SCRIPT,
+      SNAPSHOTS.result,
+      ...Object.values(SNAPSHOTS.starters),
+      ...(snapshots?.copies ? [COPY_FILE, COPIES.result] : []),
+    ],
+    secrets: snapshots?.copies ? COPY_SECRET_FILES : [],
+  }),
+  listTools({ snapshots }, action) {
+    // Without their password a host gets no copies.
+    const lacksCopies = action?.kind === 'host-snapshots' && !action.files.some(({ path }) => path === COPY_FILE);
+    if (!snapshots?.copies || lacksCopies) return [];
+    return parseCopyPlace(snapshots.copies.to)?.kind === 'ssh' ? ['restic', 'ssh'] : ['restic'];
+  },
+  check: (cluster) => [checkHostSnapshots(cluster), checkHostCopies(cluster)],
+  plan: planHostSnapshots,
+  planRemoval,
+};

@@ -1,0 +1,67 @@
+/** Jobs that hosts run on a timer. Features provide them, and every plan keeps them as the profile says. */
+import type { HostFacts } from '../base/facts.ts';
+import type { HostTimer } from '../etcd/host-timers.ts';
+import type { Profile } from '../profile/schema.ts';
+import type { Check } from './preflight/check.ts';
+import type { Action } from './types.ts';
+import type { ClusterView, HostView } from './view.ts';
+
+// Declared here, because a job in turn reads the plan's input.
+declare module './input.ts' {
+  interface PlanInput {
+    /** Absent for an embedded cluster, which has no hosts. */
+    jobs?: readonly JobPlan[];
+  }
+}
+
+/** The last round of a plan, for jobs that need every member running. */
+export const LAST_ROUND = 4;
+
+export type Tool = 'curl' | 'openssl' | 'restic' | 'ssh' | 'cron';
+
+export interface JobHost {
+  name: string;
+  facts: Pick<HostFacts, 'files' | 'init'>;
+}
+
+/** The pure part of a job. */
+export interface JobPlan {
+  timer: HostTimer;
+  /** It changes the member's own files, so it stays away from members that kubeadm manages. */
+  changesMember?: true;
+  isEnabled(profile: Profile): boolean;
+  /** Files that its plan compares while it is enabled. Of secrets only checksums are read. */
+  listFiles(profile: Profile): { files: string[]; secrets: string[] };
+  /** Programs that it needs on a host. @param action narrows them to what this setup installs */
+  listTools(profile: Profile, action?: Action): Tool[];
+  check: Check;
+  /** Sets it up on a host, or removes it if the profile no longer asks for it. */
+  plan(cluster: ClusterView, view: HostView): Action[];
+  /** @param endsEverywhere no other host keeps the job */
+  planRemoval(host: JobHost, why: string, endsEverywhere: boolean): Action[];
+}
+
+/** The enabled jobs, those that change the member last. */
+export const listEnabledJobs = (profile: Profile, jobs: readonly JobPlan[]): JobPlan[] => {
+  const enabled = jobs.filter((job) => job.isEnabled(profile));
+  return [...enabled.filter((job) => !job.changesMember), ...enabled.filter((job) => job.changesMember)];
+};
+
+/** The settings file is enough to notice a job that the profile no longer asks for. */
+export const listJobFiles = (profile: Profile, jobs: readonly JobPlan[]): string[] =>
+  jobs.flatMap((job) => (job.isEnabled(profile) ? job.listFiles(profile).files : [job.timer.settings]));
+
+export const listJobSecrets = (profile: Profile, jobs: readonly JobPlan[]): string[] =>
+  listEnabledJobs(profile, jobs)
+    .toReversed()
+    .flatMap((job) => job.listFiles(profile).secrets);
+
+export const checkJobs: Check = (cluster) => cluster.input.jobs?.map((job) => job.check(cluster));
+
+/** For a host that leaves, or a cluster that ends. */
+export const planJobRemovals = (
+  { jobs = [] }: { jobs?: readonly JobPlan[] },
+  host: JobHost,
+  why: string,
+  { endsEverywhere = false } = {},
+): Action[] => jobs.flatMap((job) => job.planRemoval(host, why, endsEverywhere));

@@ -1,0 +1,22 @@
+import { t } from '../base/language.ts';
+import type { UnfinishedOperation } from './controller-state.ts';
+
+/** A kind of entry in the journal, as its feature registers it. */
+interface JournalKind {
+  /** A run that is still going on in another terminal has an entry, too, so the text must not claim an interruption. */
+  describe(operation: UnfinishedOperation): string;
+  /** Of the plan's warning. Default: `operation-unfinished`. */
+  findingId?: string;
+  /** Any verified replay finishes it: its changes are recorded before it starts, or it leaves nothing half done. */
+  isFinishedByReplay?: true;
+  /** Until then a replay still warns about it, because the replay cannot make its changes. */
+  isReportedByReplay?: true;
+}
+
+export type JournalKinds = Readonly<Record<string, JournalKind>>;
+
+const REPLAY: JournalKind = { describe: () => t`Applying the profile has not finished.`, isFinishedByReplay: true };
+
+/** A later version may have recorded a kind that this one does not know. */
+export const getJournalKind = ({ kind }: UnfinishedOperation, kinds: JournalKinds = {}): JournalKind =>
+  kind === 'replay' ? REPLAY : (kinds[kind] ?? { describe: REPLAY.describe });

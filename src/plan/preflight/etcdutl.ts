@@ -1,0 +1,48 @@
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { compareVersions } from '../../etcd/versions.ts';
+import { toRootCommands } from '../../hosts/service-commands.ts';
+import { stop, warn } from '../finding.ts';
+import type { HostView } from '../view.ts';
+import type { Check } from './check.ts';
+
+/** Since this version etcdctl restores no snapshots: only etcdutl does. */
+const NEEDS_ETCDUTL = '3.6.0';
+
+/** Releases of etcd and its images bring etcdutl; of Alpine's packages only a later one does, and others are known once installed. */
+function lacksEtcdutl({ runtime, archive, version, needsPackage, facts }: HostView): boolean {
+  const { manager, optional } = facts.package;
+  return (
+    !runtime.runsImage &&
+    archive === undefined &&
+    version !== undefined &&
+    compareVersions(version, NEEDS_ETCDUTL) >= 0 &&
+    !facts.etcdutl &&
+    !optional &&
+    (!needsPackage || manager === 'apk')
+  );
+}
+
+/** Without it each host would fail to save its data, or to restore it, after much else was done. */
+export const checkRestoreTools: Check = ({ input: { profile, allowed }, state, hosts }) => {
+  const restores = allowed.newToken !== undefined;
+  const lacking = profile.snapshots || restores ? hosts.filter(lacksEtcdutl) : [];
+  const [first] = lacking;
+  if (first === undefined) return [];
+  return (state === 'new' || restores ? stop : warn)('etcdutl-missing', lacking, {
+    what: restores
+      ? t`No snapshot can be restored on ${formatList(lacking)}: etcdutl is missing.`
+      : t`${formatList(lacking)} could not save snapshots: etcdutl is missing.`,
+    why: t`Since etcd 3.6 only etcdutl can read and restore snapshots${first.facts.package.manager === 'apk' ? t`, and the package of etcd there does not have it` : ''}.`,
+    remedy: [
+      t`Have etcd from a release archive (in the profile etcd.install: archive, and etcd.archives), which brings it.`,
+      ...(first.facts.package.manager === 'apk'
+        ? [
+            t`Or install its package, which Alpine has from 3.25 on:`,
+            ...toRootCommands(first.facts, ['apk add etcd-utl']),
+          ]
+        : []),
+      t`Or copy etcdutl from etcd’s release to /usr/local/bin there.`,
+    ],
+  });
+};

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { createAlertsCheck } from '../../../src/features/alerts/health.ts';
+import { profileOf } from '../../etcd/fixtures.ts';
+import { reporting } from '../timer-results.ts';
+
+const check = (results: Record<string, string>) => createAlertsCheck(profileOf(), reporting(results))();
+
+it('health reports hosts that cannot send alerts, and when the job last ran', async () => {
+  const now = Math.floor(Date.now() / 1000);
+  expect(await check({ pi1: `ok ${now} Fine.\n`, pi2: `failed ${now + 1} No such host\n` })).toEqual({
+    failures: [
+      {
+        member: 'pi2',
+        field: 'notifyFailure',
+        why: 'No such host.',
+        text: 'its host could not write to you now. No such host.',
+      },
+    ],
+    successes: [
+      {
+        field: 'notify',
+        at: now * 1000,
+        text: expect.stringMatching(/^The hosts last looked after each other at .* UTC\.$/),
+      },
+    ],
+  });
+});
+
+it('health says why no host could be asked about alerts', async () => {
+  expect((await check({})).unchecked).toMatch(/^whether the hosts could write to you could not be checked: .*no route/);
+});

@@ -1,0 +1,55 @@
+import { statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { reportLastDrill, saveLastDrill } from '../../../src/features/drill/last-drill.ts';
+import { buildRequest, formatReport } from '../../../src/features/drill/run.ts';
+import { RequestHome } from '../request-home.ts';
+
+const home = new RequestHome();
+
+it('a drill reports what its steps have found, and health shows when it passed', async () => {
+  const { operation, profile } = await buildRequest(home.io(), await home.load(), 'a b', {});
+  expect(operation?.command).toBe("etcd-wizard drill 'a b'");
+  const source = { inspect: async () => ({ signs: 'requests', findings: [] }) };
+  const at = Date.UTC(2026, 11, 20, 3);
+  const run = { profile: profile.profile, state: home.state, source, now: () => at } as never;
+  await operation?.steps?.['drill-renewal']?.(run, { host: 'controller' } as never);
+  expect(await operation?.conclude?.(run, {} as never)).toContain(
+    '  Certificates: an external CA signs them, which cannot be tried out.',
+  );
+  expect(await reportLastDrill(home.state)).toEqual({
+    successes: [{ field: 'drill', at, text: 'It last passed a drill at 2026-12-20 03:00 UTC.' }],
+  });
+});
+
+it('the record of the last drill is private, and ignored if it is damaged', async () => {
+  const path = join(home.state.folder, 'last-drill.json');
+  await saveLastDrill(home.state, 7);
+  expect(statSync(path).mode & 0o777).toBe(0o600);
+  for (const text of ['{"at":"7"}', 'null', '{']) {
+    writeFileSync(path, text);
+    expect(await reportLastDrill(home.state), text).toEqual({});
+  }
+});
+
+it('a drill reports what it has shown, with the shortest of breaks', () => {
+  const outage = { host: 'pi2', count: 1, lost: 0, pauseMs: 49 };
+  const restored = { host: 'pi2', revision: 7, elapsedMs: 1250, comparison: 'unknown' as const };
+  expect(formatReport({ renewal: 'by-hand', restores: [restored], outages: [outage] })).toEqual([
+    'The drill has proved:',
+    '  Certificates: an external CA signs them, which cannot be tried out.',
+    '  pi2 can restore the data: revision 7, in 1.3 s.',
+    '    Not compared with the cluster, which has no checksum for that revision. This is normal after a compaction.',
+    '  Without pi2 a client could not write for 0.0 s.',
+    '  1 key written meanwhile, none was lost.',
+  ]);
+  const saved = { ...restored, at: Date.UTC(2026, 0, 2) };
+  const [, renewal, snapshot, ...more] = formatReport({
+    renewal: 'works',
+    restores: [saved],
+    outages: [outage, outage],
+  });
+  expect(renewal).toBe('  All certificates can be renewed.');
+  expect(snapshot).toMatch(/^ {2}pi2 can restore its snapshot of .*2026.*: revision 7, in 1\.3 s\.$/);
+  expect(more.at(-1)).toBe('  2 keys written meanwhile, none was lost.');
+});

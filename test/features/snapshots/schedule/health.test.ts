@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { createSnapshotCheck } from '../../../../src/features/snapshots/schedule/health.ts';
+import { profileOf } from '../../../etcd/fixtures.ts';
+import { reporting } from '../../timer-results.ts';
+
+const SETTINGS = { every: '1d', keep: 7, directory: '/var/backups', copies: { to: '/mnt/disk', keep: 3 } };
+const DAY = 86_400;
+const now = Math.floor(Date.now() / 1000);
+const saved = (daysAgo: number) => `ok ${now} Saved.\nsaved ${now - daysAgo * DAY} 9 /var/backups/${daysAgo}.db\n`;
+const copied = (state: string, daysAgo: number) =>
+  `copies: ${state} ${now - 60} No disk is there\ncopied: ${now - daysAgo * DAY} x\n`;
+const check = (results: Record<string, string>) => createSnapshotCheck(profileOf(), SETTINGS, reporting(results))();
+
+it('health reports the newest snapshot and the newest copy of all hosts', async () => {
+  expect(
+    await check({ pi1: saved(1), pi2: saved(0) + copied('ok', 1), pi3: saved(1) + copied('ok', 0) }),
+  ).toMatchObject({
+    failures: [],
+    successes: [
+      { field: 'snapshot', at: now * 1000, text: expect.stringMatching(/^The hosts last saved the data at /) },
+      { field: 'copy', at: now * 1000, text: expect.stringMatching(/^The newest copy elsewhere has the data of /) },
+    ],
+    warnings: [],
+  });
+});
+
+it('health reports hosts that save or copy no snapshots', async () => {
+  expect(
+    await check({ pi1: saved(0), pi2: 'failed 1 The disk is full\n', pi3: saved(1) + copied('failed', 9) }),
+  ).toMatchObject({
+    failures: [{ member: 'pi2', field: 'snapshotFailure', text: 'its host saves no snapshots now. The disk is full.' }],
+    warnings: ['no snapshot was copied elsewhere lately. pi3: No disk is there.'],
+  });
+});
+
+it('health says why no host could be asked about snapshots', async () => {
+  expect(await check({})).toMatchObject({
+    unchecked: expect.stringMatching(/^whether the hosts save snapshots could not be checked: .*no route/),
+    warnings: [],
+  });
+});
