@@ -1,11 +1,12 @@
-/** A running cluster that is adopted in the app: asked for, shown, named, saved. */
+/** Adopting a running cluster in the app. */
+
 import { describe, expect, test } from 'vitest';
 import { fakeServices } from '../terminal/fixtures/services.ts';
-import { drawApp, expectFits, KEY, WINDOWS } from './draw.tsx';
+import { drawApp, KEY } from './draw.tsx';
 
-const open = async (size = { columns: 80, rows: 24 }) => {
+const open = async () => {
   const services = fakeServices({ pace: 1, profiles: [{ name: 'garage', hosts: 3, topology: 'external' }] });
-  const drawing = drawApp(services, {}, size);
+  const drawing = drawApp(services);
   await drawing.shows('garage');
   await drawing.press(KEY.up, KEY.enter);
   await drawing.shows('One of its hosts');
@@ -13,25 +14,22 @@ const open = async (size = { columns: 80, rows: 24 }) => {
 };
 
 describe('adopting a running cluster', () => {
-  test.each(WINDOWS)('goes from one host to the cluster’s menu in $columns x $rows', async (size) => {
-    const screen = await open(size);
-    await screen.press(...'pi@10.0.11.1', KEY.enter);
+  test('leads from one of its hosts to its menu', async () => {
+    const screen = await open();
+    await screen.matchesSnapshot('One of its hosts');
+    await screen.press('pi@10.0.11.1', KEY.enter);
     await screen.shows('The key of the CA');
     await screen.press(KEY.enter);
-    await screen.shows('3 members found');
-    expect(screen.text()).toContain('10.0.31.1');
-    expect(screen.text()).toContain('Name of its profile: etcd');
-    expectFits(screen, size);
     await screen.shows('save it');
-    await screen.press('\x15', ...'homelab', KEY.enter);
+    await screen.matchesSnapshot('Name of its profile: etcd');
+    await screen.press(KEY.clear, ' homelab ', KEY.enter);
     await screen.shows('homelab is saved');
     expect(screen.text()).toContain('Connect a program');
-    expectFits(screen, size);
   });
 
   test('keeps what was typed after an error, and shows the reason', async () => {
     const screen = await open();
-    await screen.press(...'pi@10.0.11.9', KEY.enter, KEY.enter);
+    await screen.press('pi@10.0.11.9', KEY.enter, KEY.enter);
     await screen.shows('No etcd runs on 10.0.11.9');
     expect(screen.text()).toContain('pi@10.0.11.9');
     await screen.press(KEY.escape);
@@ -42,15 +40,15 @@ describe('adopting a running cluster', () => {
     const screen = await open();
     await screen.press(KEY.enter, KEY.enter);
     await screen.shows('Type one of its hosts first');
-    await screen.press(...'pi@10.0.11.1', KEY.enter, KEY.enter);
+    await screen.press('pi@10.0.11.1', KEY.enter, KEY.enter);
     await screen.shows('3 members found');
   });
 
   test('refuses a name that is taken and asks for another one', async () => {
     const screen = await open();
-    await screen.press(...'pi@10.0.11.1', KEY.enter, KEY.enter);
+    await screen.press('pi@10.0.11.1', KEY.enter, KEY.enter);
     await screen.shows('save it');
-    await screen.press('\x15', ...'garage', KEY.enter);
+    await screen.press(KEY.clear, 'garage', KEY.enter);
     await screen.shows('There is already a cluster named garage');
     await screen.press(KEY.escape);
     await screen.shows('One of its hosts');

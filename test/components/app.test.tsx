@@ -1,116 +1,55 @@
-/** The app from its home screen to its end: valid and invalid keys on the way to a cluster. */
-import { render } from 'ink-testing-library';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { App } from '../../components/app.tsx';
-import { Keys } from '../../components/keys.tsx';
-import type { AppServices, ExitReport } from '../../components/services.ts';
-import { fixedTerminal, Root } from '../../src/terminal/ink.ts';
-import { fakeServices } from '../terminal/fixtures/services.ts';
+/** The app as a whole: from the home screen to a new cluster, signals, and what it prints on exit. */
+
+import { describe, expect, test, vi } from 'vitest';
+import { followRun } from '../../components/navigate.ts';
+import type { RunOptions } from '../../components/places.ts';
+import { PromptQueue } from '../../components/prompt-queue.ts';
+import type { AppServices, RunResult, StartAt } from '../../components/services.ts';
+import { startRun } from '../../components/start-run.ts';
+import { withSavedDraft } from '../../components/wizard-services.ts';
+import { WizardError } from '../../src/base/errors.ts';
+import type { HealthSource } from '../../src/health/types.ts';
+import { toDraft } from '../../src/wizard/reducer.ts';
+import type { WizardDraft } from '../../src/wizard/types.ts';
+import { CLUSTER } from '../terminal/fixtures/cluster.ts';
+import { livingSource } from '../terminal/fixtures/health.ts';
+import { type FakeOptions, fakeServices } from '../terminal/fixtures/services.ts';
+import { walk } from '../wizard/walk.ts';
 import { answerQuestions, returnToQuestion, waitForQuestion } from './answer-questions.ts';
-import { KEY, settle } from './draw.tsx';
+import { HOMELAB } from './cluster-page.ts';
+import { drawApp, holdCalls, KEY, waitFor } from './draw.tsx';
+import { LAB, wizardAt } from './wizard-at.tsx';
 
-const SAVED = [{ name: 'homelab', hosts: 3, topology: 'external' }];
-
-function showApp(services: AppServices) {
-  const onExit = vi.fn<(left: ExitReport) => void>();
-  const controller = new AbortController();
-  const app = render(
-    <Root terminal={fixedTerminal({ columns: 100, rows: 30 })}>
-      <Keys onInterrupt={() => {}}>
-        <App services={services} signal={controller.signal} onInterrupt={() => controller.abort()} onExit={onExit} />
-      </Keys>
-    </Root>,
-  );
-  onTestFinished(() => app.unmount());
-  const text = () => (app.lastFrame() ?? '').replace(/\x1b\[[0-9;]*m/g, '');
-  const shows = (wanted: string | RegExp) =>
-    vi.waitFor(() => expect(text()).toMatch(wanted), { timeout: 5000, interval: 5 });
-  const press = async (...keys: string[]) => {
-    for (const key of keys) {
-      app.stdin.write(key);
-      await settle(key === KEY.escape ? 60 : 10);
-    }
-  };
-  return { text, shows, press, onExit, controller };
-}
+const open = (start?: StartAt, cluster: Partial<AppServices> = {}) =>
+  drawApp(fakeServices({ pace: 1, profiles: [HOMELAB], cluster }), start);
 
 async function openWizard(services: AppServices = fakeServices({ pace: 1 })) {
-  const screen = showApp(services);
+  const screen = drawApp(services, undefined, { columns: 100, rows: 30 });
   await screen.shows('New cluster');
   await screen.press('n');
   return screen;
 }
 
-describe('the home screen', () => {
-  test('moves with arrows and vi keys, opens with Enter and lists only keys that work', async () => {
-    const { shows, press, text } = showApp(fakeServices({ pace: 1, profiles: SAVED }));
-    await shows('❯ homelab');
-    expect(text()).toContain('x forget');
-    await press('j', KEY.down, 'j', 'j');
-    await shows('❯ Adopt a cluster');
-    expect(text()).not.toContain('x forget');
-    await press('k');
-    await shows('❯ Troubleshoot');
-    await press('j', 'j', KEY.enter);
-    await shows('leader pi2');
-    await press('q');
-    await shows('New cluster');
-  });
-
-  test('reports that the embedded cluster was stopped and restores the selection', async () => {
-    const { shows, press } = showApp(fakeServices({ pace: 1 }));
-    await shows('❯ New cluster');
-    await press(KEY.down, KEY.enter);
-    await shows('3 of 3 up');
-    await press('q');
-    await shows('❯ Try it here');
-    await shows('nothing is left behind');
-  });
-
-  test('ignores unknown keys', async () => {
-    const { shows, press, onExit } = showApp(fakeServices({ pace: 1 }));
-    await shows('❯ New cluster');
-    await press('z', '\x1b[15~', '\x1bx', KEY.tab);
-    await shows('❯ Try it here');
-    expect(onExit).not.toHaveBeenCalled();
-    await press('q');
-    expect(onExit).toHaveBeenCalledWith({ messages: [] });
-  });
-});
-
 describe('setting up a cluster', () => {
-  const hosts = 'pi@10.0.11.1\n10.0.11.2\n10.0.11.3';
+  const hosts = 'pi@10.0.11.1 10.0.11.2 10.0.11.4';
 
-  test('returns from health to the new cluster on the home screen and prints next commands on exit', async () => {
-    const services = fakeServices({ pace: 1 });
-    const screen = await openWizard(services);
-    const { shows, press, onExit } = screen;
-    await answerQuestions(screen, { hosts });
-    await press(KEY.enter);
-    await shows('do it');
-    await press('y');
-    await shows('done: every member is up');
-    await press(KEY.enter);
-    await shows('esc home');
-    await press(KEY.enter);
-    await shows('1 of 3');
-    await press(KEY.escape);
-    await shows('esc home');
-    services.listProfiles = async () => [{ name: 'homelab', hosts: 3, topology: 'external' }];
-    await press(KEY.escape);
-    await shows('❯ homelab');
-    await press(KEY.escape);
-    expect(onExit).not.toHaveBeenCalled();
-    await press('q');
-    expect(onExit.mock.calls[0]?.[0].messages.length).toBeGreaterThan(0);
-  });
+  /** Runs a new cluster's plan to its end. */
+  async function setUp(services = fakeServices({ pace: 1, draft: toDraft(walk({ hosts }, { to: 'review' })) })) {
+    const screen = drawApp(services, { start: 'new' });
+    await screen.shows('Show the plan');
+    await screen.press(KEY.enter);
+    await screen.shows('y do it');
+    await screen.press('y');
+    await screen.shows('its page');
+    return screen;
+  }
 
   test('leads from typed hosts over topology and CA to plan, run, health and summary', async () => {
     const services = fakeServices({ pace: 5 });
     const screen = await openWizard(services);
     const { shows, press, onExit } = screen;
     await answerQuestions(screen, { hosts }, 'caSource');
-    await shows('pi3  10.0.11.3');
+    await shows('pi3  10.0.11.4');
     await press(KEY.enter);
     await shows('not carried out yet');
     expect(services.saved).toMatchObject([
@@ -119,7 +58,7 @@ describe('setting up a cluster', () => {
         hosts: [
           { name: 'pi1', address: '10.0.11.1', ssh: { user: 'pi' } },
           { address: '10.0.11.2' },
-          { address: '10.0.11.3' },
+          { address: '10.0.11.4' },
         ],
       },
     ]);
@@ -132,28 +71,22 @@ describe('setting up a cluster', () => {
     expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toContain('homelab is up: 3 members');
   });
 
-  test.each([
-    ['e', { aside: { run: 'shell', name: 'homelab' } }],
-    ['p', 'etcdctl'],
-    ['b', '❯ Save daily'],
-    [KEY.enter, 'leader pi2'],
-  ])('offers the next steps once the cluster is healthy: %j', async (key, expected) => {
-    const services = fakeServices({ pace: 1 });
-    const operate = vi.spyOn(services, 'operate');
-    const screen = await openWizard(services);
-    const { shows, press, onExit } = screen;
-    await answerQuestions(screen, { hosts });
+  test('offers the next steps once the cluster is healthy, and returns home from its page', async () => {
+    const { shows, press, matchesSnapshot, onExit } = await setUp();
+    await matchesSnapshot('b  save its data every day');
     await press(KEY.enter);
-    await shows('do it');
-    await press('y');
-    await shows('b  save its data every day');
-    await press(key);
-    if (typeof expected === 'string') await shows(expected);
-    else await vi.waitFor(() => expect(onExit.mock.calls[0]?.[0]).toMatchObject(expected));
-    if (key !== 'b') return;
-    await press(KEY.enter);
-    await shows('Plan for homelab');
-    expect(operate.mock.lastCall?.slice(0, 2)).toEqual(['homelab', { kind: 'save-daily' }]);
+    await shows('esc home');
+    await press(KEY.escape);
+    await shows('New cluster');
+    await press(KEY.escape);
+    expect(onExit).not.toHaveBeenCalled();
+  });
+
+  test('leaves for a shell on e and prints the summary of the run', async () => {
+    const { press, onExit } = await setUp();
+    await press('e');
+    const messages = expect.arrayContaining([expect.stringContaining('homelab is up')]);
+    expect(onExit.mock.calls).toEqual([[{ messages, aside: { run: 'shell', name: 'homelab' } }]]);
   });
 
   test('keeps answers when the user goes back and allows edits from the settings', async () => {
@@ -173,84 +106,289 @@ describe('setting up a cluster', () => {
     await shows('garage3');
   });
 
-  test('explains an invalid host in its field and removes a host on x', async () => {
-    const screen = await openWizard();
-    const { shows, press, text } = screen;
-    await answerQuestions(screen, {}, 'hosts');
-    await press('10.0.11.300\r');
-    await shows('not an IPv4 address');
-    expect(text()).toContain('+ 10.0.11.300');
-    await press('\x15', '10.0.11.9\r');
-    await shows('connection refused');
-    await press(KEY.up);
-    await shows('Nothing listens on port 22');
-    await press('x');
-    await vi.waitFor(() => expect(text()).not.toContain('10.0.11.9'));
+  test('retries a failed first run, or saves changed answers over its profile', async () => {
+    const draft = await wizardAt('review', LAB).services.loadDraft();
+    const operate = vi.fn<AppServices['operate']>(async (): Promise<RunResult> => {
+      return { outcome: 'failed', summary: [`✗ failure ${operate.mock.calls.length}`] };
+    });
+    const saveProfile = vi.fn<AppServices['saveProfile']>(async () => 'lab.yaml');
+    const { shows, press } = open({ start: 'new', draft }, { operate, saveProfile });
+    await shows('Show the plan');
+    await press(KEY.enter);
+    await shows('failure 1');
+    await press('r');
+    await shows('failure 2');
+    await press('c');
+    await shows('Show the plan');
+    await press(KEY.enter);
+    await shows('failure 3');
+    expect(saveProfile.mock.calls.map(([{ name }, options]) => [name, options])).toEqual([
+      ['lab', undefined],
+      ['lab', { replace: true }],
+    ]);
   });
 
-  test('keeps a rejected DNS name when the user goes back and returns', async () => {
-    const screen = await openWizard();
-    const { shows, press } = screen;
-    await answerQuestions(screen, { hosts: '10.0.11.1', addressing: 'by DNS name' }, 'names');
-    await press('not~a~name');
-    await shows('✗');
-    await returnToQuestion(screen, 'review');
-    await answerQuestions(screen, {}, 'names');
-    await shows('not~a~name');
-    await shows('✗');
-  });
-
-  test('reports removed control characters and accepts a paste of 10,000 characters', async () => {
-    const screen = await openWizard();
-    const { shows, press } = screen;
-    await answerQuestions(screen, {}, 'hosts');
-    await press('\x1b[200~pi1=10.0\x1b[31m.11.1\u202e\x1b[201~');
-    await shows('were left out');
-    await press('\x15', `\x1b[200~${'a'.repeat(10_000)}\x1b[201~`, KEY.enter);
-    await shows('is too long');
-  });
+  test.each([
+    ['renewed', 'healthy', ['done', '', 'timer of lab']],
+    ['renewed', 'failed', ['done']],
+    ['usual', 'healthy', ['done']],
+  ] as const)(
+    'with certificates "%s", a first run that ends %s has the summary %j',
+    async (certificates, outcome, summary) => {
+      const operate = async (): Promise<RunResult> => ({ outcome, summary: ['done'] });
+      const services = fakeServices({
+        pace: 1,
+        cluster: { operate, setUpTimer: async (name) => [`timer of ${name}`] },
+      });
+      const start = startRun(services, new PromptQueue(), 'lab', {
+        draft: { answers: { certificates } } as WizardDraft,
+      });
+      expect(await start(() => {}, new AbortController().signal)).toEqual({ outcome, summary });
+    },
+  );
 });
 
-test('Ctrl-C in the wizard reports that the answers are kept, if there are any', async () => {
-  for (const answered of [true, false]) {
-    const screen = await openWizard();
-    const { press, onExit } = screen;
-    await waitForQuestion(screen);
-    if (answered) await answerQuestions(screen, { hosts: '10.0.11.1' });
-    await press(KEY.ctrlC);
-    await vi.waitFor(() => expect(onExit).toHaveBeenCalled());
-    expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toBe(
-      answered ? 'Your answers are kept: etcd-wizard new continues with them.' : '',
-    );
+describe('the plan of a new cluster', () => {
+  function app(more: Partial<FakeOptions> = {}) {
+    const draft = toDraft(walk({ name: 'lab', hosts: '10.0.11.1' }, { to: 'review' }));
+    if (draft === undefined) throw new Error('nothing to go on with');
+    const services = fakeServices({ pace: 1, ...more, draft });
+    const saves = vi.spyOn(services, 'saveProfile');
+    const context = services.loadWizardContext;
+    // As soon as it is saved the name is taken, as in the real store.
+    services.loadWizardContext = async () => ({
+      ...(await context()),
+      takenNames: services.saved.map(({ name }) => name),
+    });
+    const drawing = drawApp(services, { start: 'new' });
+    return { ...drawing, saves, removed: services.removed };
   }
+
+  test('leads back to the settings and replaces the saved profile', async () => {
+    const screen = app();
+    const { shows, press, text, saves } = screen;
+    await shows('Settings');
+    await press(KEY.enter);
+    await shows('c settings');
+    await press('c');
+    await shows('Settings');
+    expect(text()).toMatch(/Name +lab/);
+    await answerQuestions(screen, {}, 'topology');
+    await press(KEY.down, KEY.enter);
+    // The question that the change adds has a default.
+    expect(await waitForQuestion(screen, 'topology')).toMatchObject({ id: 'review' });
+    expect(text()).toMatch(/Topology +stacked/);
+    await press(KEY.enter);
+    await shows('c settings');
+    expect(saves).toHaveBeenCalledTimes(2);
+    // Its own name is not taken: the profile that was saved before is replaced.
+    expect(saves.mock.calls[1]).toMatchObject([{ name: 'lab', topology: 'stacked' }, { replace: true }]);
+    expect(screen.removed).toEqual([]);
+    await press('s');
+    await shows('lab is saved');
+  });
+
+  test('removes the profile of the former name after a rename', async () => {
+    const screen = app();
+    const { shows, press, saves, removed } = screen;
+    await shows('Settings');
+    await press(KEY.enter);
+    await shows('c settings');
+    await press('c');
+    await answerQuestions(screen, { name: 'attic' });
+    expect(removed).toEqual([]);
+    await press(KEY.enter);
+    await shows('c settings');
+    expect(saves).toHaveBeenLastCalledWith(expect.objectContaining({ name: 'attic' }), { replace: false });
+    expect(removed).toEqual(['lab']);
+  });
+
+  test('can be changed after a failure if no action was started', async () => {
+    const { shows, press } = app({ refuse: 'pi1 cannot be reached.' });
+    await shows('Settings');
+    await press(KEY.enter);
+    await shows('pi1 cannot be reached.');
+    await shows('⏎ check again   c settings   esc leave');
+    await press('c');
+    await shows('Settings');
+  });
+
+  test('can be resumed, but not with other answers, after actions were started', async () => {
+    const { shows, press, text } = app({ failOn: 'pi2' });
+    await shows('Settings');
+    await press(KEY.enter);
+    await shows('y do it');
+    await press('y');
+    await shows('⏎ resume');
+    expect(text()).not.toContain('c settings');
+    await press(KEY.enter);
+    await shows('homelab on pi1, pi2 and pi3');
+  });
+
+  const DRAFT: WizardDraft = { version: 1, answers: { name: 'lab' }, answered: ['name'], typed: {}, current: 'review' };
+
+  test('fails under a new name if the former profile cannot be deleted', async () => {
+    const services = fakeServices({
+      pace: 1,
+      cluster: { deleteProfile: () => Promise.reject(new Error('read-only')) },
+    });
+    await expect(withSavedDraft(services, DRAFT, 'lab').saveProfile(CLUSTER)).rejects.toThrow('read-only');
+  });
+
+  test('keeps the former profile if the new name cannot be saved', async () => {
+    const services = fakeServices({ pace: 1, cluster: { saveProfile: () => Promise.reject(new Error('full')) } });
+    await expect(withSavedDraft(services, DRAFT, 'lab').saveProfile(CLUSTER)).rejects.toThrow('full');
+    expect(services.removed).toEqual([]);
+  });
 });
 
-describe('Ctrl-C during a run', () => {
+describe('an interruption', () => {
+  test('in the wizard reports that the answers are kept, if there are any', async () => {
+    for (const answered of [true, false]) {
+      const screen = await openWizard();
+      const { press, onExit } = screen;
+      await waitForQuestion(screen);
+      if (answered) await answerQuestions(screen, { hosts: '10.0.11.1' });
+      await press(KEY.ctrlC);
+      await waitFor(() => expect(onExit).toHaveBeenCalled());
+      expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toBe(
+        answered ? 'Your answers are kept: etcd-wizard new continues with them.' : '',
+      );
+    }
+  });
+
+  test('after the wizard was left does not mention its answers', async () => {
+    const draft = await wizardAt('topology', LAB).services.loadDraft();
+    const { shows, press, interruption, onExit } = open({ start: 'new', draft });
+    await shows('^X leave');
+    await press('\x18');
+    await shows('Your answers are kept');
+    interruption.abort();
+    await waitFor(() => expect(onExit.mock.calls).toEqual([[{ messages: [] }]]));
+  });
+
   test('stops the run cleanly and prints the command that resumes it', async () => {
-    const { shows, press, onExit, controller } = showApp(fakeServices({ pace: 40, profiles: SAVED }));
+    const { shows, press, onExit, interruption } = drawApp(fakeServices({ pace: 40, profiles: [HOMELAB] }));
     await shows('homelab');
     await press('a');
     await shows('Press y');
     await press('y');
     await shows('files');
     await press(KEY.ctrlC);
-    expect(controller.signal.aborted).toBe(true);
-    await vi.waitFor(
-      () => expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toContain('etcd-wizard replay homelab'),
-      {
-        timeout: 5000,
-      },
-    );
+    expect(interruption.signal.aborted).toBe(true);
+    await waitFor(() => expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toContain('etcd-wizard replay homelab'));
   });
 
   test('declines an open prompt', async () => {
-    const { shows, press, onExit } = showApp(fakeServices({ pace: 1, profiles: SAVED }));
+    const { shows, press, onExit } = drawApp(fakeServices({ pace: 1, profiles: [HOMELAB] }));
     await shows('homelab');
     await press('a');
     await shows('Press y');
     await press(KEY.ctrlC);
-    await vi.waitFor(() => expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toContain('To go on'), {
-      timeout: 5000,
+    await waitFor(() => expect(onExit.mock.calls[0]?.[0].messages.join('\n')).toContain('To go on'));
+  });
+
+  test('before the first frame ends the app at once', async () => {
+    const { interruption, onExit } = open();
+    interruption.abort();
+    await waitFor(() => expect(onExit.mock.calls).toEqual([[{ messages: [] }]]));
+  });
+});
+
+describe('the app', () => {
+  test.each([
+    ['a signal', undefined, [[{ messages: [] }]]],
+    ['Esc', KEY.escape, []],
+  ])('closes the connections of the health pane on %s', async (_title, key, exits) => {
+    const source = livingSource(3, 'homelab');
+    const { shows, press, interruption, onExit } = open(
+      { start: 'cluster', name: 'homelab' },
+      { openHealth: async () => source },
+    );
+    await shows('leader pi2');
+    if (key === undefined) interruption.abort();
+    else await press(key);
+    await waitFor(() => expect([source.closed, onExit.mock.calls]).toEqual([true, exits]));
+  });
+
+  test('closes a connection that opens after the user has gone back', async () => {
+    const { calls, call } = holdCalls<[], HealthSource>();
+    const { shows, press } = open({ start: 'cluster', name: 'homelab' }, { openHealth: call });
+    await press(KEY.escape);
+    await shows('New cluster');
+    const source = livingSource();
+    calls[0]?.resolve(source);
+    await waitFor(() => expect(source.closed).toBe(true));
+  });
+
+  test('shows an error with its evidence, and prints it again on exit', async () => {
+    const evidence = Array.from({ length: 13 }, (_, index) => `line ${index + 1}`);
+    const error = new WizardError('state', 'It broke.', {
+      host: 'pi2',
+      step: 'start',
+      why: 'It was old.',
+      next: ['fix it'],
+      evidence,
+    });
+    const screen = open({ start: 'cluster', name: 'homelab' }, { openHealth: () => Promise.reject(error) });
+    await screen.matchesSnapshot('It broke.');
+    await screen.press(KEY.enter);
+    await screen.shows('❯ homelab');
+    await screen.press('q');
+    expect(screen.onExit.mock.calls).toEqual([[{ messages: [{ error }] }]]);
+  });
+
+  test('exits from the doctor if a command has opened it', async () => {
+    const { shows, press, onExit } = open({ start: 'doctor' });
+    await shows('homelab');
+    await press(KEY.escape);
+    expect(onExit.mock.calls).toEqual([[{ messages: [] }]]);
+  });
+
+  test('does not offer a password to the hosts of the next run', async () => {
+    const secret = { id: 'pi1', kind: 'ssh-password', retry: false, mayBeEmpty: true } as const;
+    let runs = 0;
+    const operate: AppServices['operate'] = async (_name, _operation, { interaction }) => {
+      await interaction.secret({ ...secret, prompt: `Password ${++runs}` });
+      return { outcome: 'failed', summary: ['✗ It broke.'] };
+    };
+    const { shows, press } = open(undefined, { operate });
+    await shows('❯ homelab');
+    await press('a');
+    await shows('Password 1');
+    await press('zq4-zq4', KEY.enter);
+    await shows('It broke.');
+    await press('r');
+    await shows('Password 2');
+    expect(runs).toBe(2);
+  });
+});
+
+const endWith = (outcome: RunResult['outcome'], options: RunOptions = {}) =>
+  followRun('homelab', options, { outcome, summary: [] });
+
+describe('the end of a run', () => {
+  const back = { to: 'back' };
+  const health = { to: 'health', name: 'homelab' };
+  test.each<[string, RunResult['outcome'], RunOptions, object]>([
+    ['health after a success', 'healthy', {}, { ...health, leaveAfter: false }],
+    ['health after a success, and out of the app from there', 'healthy', { leaveAfter: true }, { leaveAfter: true }],
+    ['back if a replay had nothing to do', 'nothing-to-do', {}, back],
+    ['health if the new cluster was there already', 'nothing-to-do', { leaveAfter: true }, health],
+    ['health if settings were there already', 'nothing-to-do', { operation: { kind: 'settings' } as never }, health],
+    ['back to the certificates after a renewal', 'healthy', { operation: { kind: 'replay', renew: 'all' } }, back],
+    ['back to the certificates after a new CA', 'healthy', { operation: { kind: 'rotate-ca' } as never }, back],
+    ['back to the certificates after a revocation', 'healthy', { operation: { kind: 'revoke' } as never }, back],
+    ['home after an uninstall', 'removed', { operation: { kind: 'uninstall' } }, { to: 'home' }],
+    ['back if the plan was declined', 'declined', {}, { ...back, message: 'Nothing was changed.' }],
+    ['back without a message after a failure', 'failed', {}, back],
+  ])('leads to %s', (_, outcome, options, wanted) => {
+    expect(endWith(outcome, options)).toMatchObject(wanted);
+  });
+
+  test('says that a declined new cluster is saved', () => {
+    expect(endWith('declined', { leaveAfter: true })).toMatchObject({
+      message: 'Nothing was changed. homelab is saved; Enter sets it up whenever you like.',
     });
   });
 });

@@ -1,6 +1,7 @@
 /** Output for screen readers: roles, states and labels as text, without drawn elements. */
+
 import type { ReactNode } from 'react';
-import { afterEach, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { App } from '../../components/app.tsx';
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import { HealthPane } from '../../components/screens/health-pane.tsx';
@@ -9,15 +10,9 @@ import { RunScreen } from '../../components/screens/run-screen.tsx';
 import { livingSource } from '../terminal/fixtures/health.ts';
 import { fakePlan, fakeServices } from '../terminal/fixtures/services.ts';
 import { answerQuestions } from './answer-questions.ts';
-import { type Drawing, draw, KEY } from './draw.tsx';
+import { draw, KEY } from './draw.tsx';
 
-let drawing: Drawing | undefined;
-afterEach(() => drawing?.close());
-
-function read(tree: ReactNode): Drawing {
-  drawing = draw(tree, { columns: 80, rows: 24 }, true, true);
-  return drawing;
-}
+const read = (tree: ReactNode) => draw(tree, undefined, true);
 
 const app = () => (
   <App

@@ -1,4 +1,5 @@
 /** A new cluster with the answers of a saved one. */
+
 import { describe, expect, test } from 'vitest';
 import type { ProfileFile } from '../../src/profile/schema.ts';
 import { type FakeOptions, fakeServices } from '../terminal/fixtures/services.ts';
@@ -18,7 +19,7 @@ describe('cloning a cluster', () => {
   const start = async (options: Partial<FakeOptions> = {}) => {
     const profiles = [{ name: 'homelab', hosts: 3, topology: 'external' }];
     const fake = fakeServices({ pace: 1, profiles, files: { homelab: file }, ...options });
-    const screen = { ...drawApp(fake, {}, { columns: 80, rows: 24 }), fake };
+    const screen = { ...drawApp(fake), fake };
     await screen.shows('● healthy');
     await screen.press('o', ...toEntry('clone'));
     return screen;
@@ -40,9 +41,8 @@ describe('cloning a cluster', () => {
       files: { homelab: { ...file, etcd: { extraArgs: { 'heartbeat-interval': 200 } }, runtime: 'systemd' } },
       draft: { version: 1, answers: { name: 'half' }, answered: ['name'], typed: {}, current: 'topology' },
     });
-    await screen.shows('Clone homelab');
-    expect(screen.text()).toContain('etcd.extraArgs, runtime');
-    expect(screen.text()).toContain('unfinished answers');
+    await screen.shows('y go on');
+    await screen.matchesSnapshot('etcd.extraArgs, runtime');
     await screen.press(KEY.escape);
     await screen.shows('Nothing was changed.');
     expect(screen.fake.drafts).toEqual([]);

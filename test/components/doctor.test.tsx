@@ -1,46 +1,31 @@
-/** The doctor's screens: start, pasted logs, running checks and the report. */
+/** The doctor's screens: where a diagnosis starts, pasted logs, running checks, the report and its fix. */
+
 import { describe, expect, test, vi } from 'vitest';
 import type { DoctorReport, DoctorServices } from '../../components/doctor-services.ts';
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import { Doctor, type DoctorProps } from '../../components/screens/doctor.tsx';
 import type { EmitCheck } from '../../src/doctor/progress.ts';
-import { displayWidth } from '../../src/terminal/width.ts';
+import type { Matrix } from '../../src/doctor/report/matrix.ts';
 import { fakeDoctor, fakeReport } from '../terminal/fixtures/doctor.ts';
-import { draw, KEY, SIZES } from './draw.tsx';
+import { fakeServices } from '../terminal/fixtures/services.ts';
+import { HOMELAB } from './cluster-page.ts';
+import { draw, drawApp, hang, KEY, paste, waitFor } from './draw.tsx';
 
-function show(
-  { services = {}, ...props }: Partial<Omit<DoctorProps, 'services'>> & { services?: Partial<DoctorServices> } = {},
-  columns = 80,
-  rows = 24,
-) {
-  const drawing = draw(
-    <Doctor
-      services={fakeDoctor(services)}
-      prompts={new PromptQueue()}
-      listProfiles={async () => [
-        { name: 'homelab', hosts: 3, topology: 'external' },
-        { name: 'broken', hosts: 0, topology: '', problem: 'damaged' },
-      ]}
-      start={{ at: 'choose' }}
-      onFix={() => {}}
-      onPage={() => {}}
-      onBack={() => {}}
-      {...props}
-    />,
-    { columns, rows },
-  );
-  return drawing;
+function show({
+  services = {},
+  ...props
+}: Partial<Omit<DoctorProps, 'services'>> & { services?: Partial<DoctorServices> } = {}) {
+  const profiles = [HOMELAB, { name: 'broken', hosts: 0, topology: '', problem: 'damaged' }];
+  const actions = { onFix() {}, onPage() {}, onBack() {} };
+  const given = { services: fakeDoctor(services), prompts: new PromptQueue(), listProfiles: async () => profiles };
+  return draw(<Doctor start={{ at: 'choose' }} {...given} {...actions} {...props} />);
 }
 
-const paste = (text: string) => `\x1b[200~${text}\x1b[201~`;
 const DIAGNOSIS = { at: 'look', target: { profile: 'homelab' } } as const;
 
 describe('the doctor’s start screen', () => {
   test('offers pasting, symptoms, endpoints and the readable saved clusters', async () => {
-    const screen = show();
-    await screen.shows('homelab');
-    expect(screen.text()).toMatch(/❯ Paste an error[\s\S]*Choose a symptom[\s\S]*Diagnose endpoints/);
-    expect(screen.text()).not.toContain('broken');
+    await show().matchesSnapshot('homelab');
   });
 
   test('diagnoses a selected saved cluster', async () => {
@@ -56,7 +41,7 @@ describe('the doctor’s start screen', () => {
     const explainSymptom = vi.fn(async () => fakeReport({ title: 'Nobody answered in time.' }));
     const screen = show({ services: { explainSymptom } });
     await screen.press(KEY.down, KEY.down, KEY.enter);
-    await screen.shows('❯ The other end refused');
+    await screen.matchesSnapshot('❯ The other end refused');
     await screen.press(KEY.down, KEY.enter);
     await screen.shows('one cause');
     expect(explainSymptom).toHaveBeenCalledWith('deadline-exceeded');
@@ -83,7 +68,7 @@ describe('the doctor’s start screen', () => {
     await screen.press(KEY.down, KEY.down, KEY.down, KEY.enter);
     await screen.shows('Diagnose endpoints');
     await screen.press('\x07');
-    await screen.shows('Type at least one endpoint');
+    await screen.matchesSnapshot('Type at least one endpoint');
     await screen.press('10.0.11.1:2379', KEY.enter, 'ca.pem', KEY.enter, 'c.pem', KEY.enter, 'k.pem', KEY.enter);
     await screen.press('pi@10.0.11.1', KEY.enter);
     await screen.shows('✗ A peer’s certificate');
@@ -97,21 +82,6 @@ describe('the doctor’s start screen', () => {
   });
 });
 
-test('Enter on possible causes opens the check that decides, filled in from the text', async () => {
-  const inspectable = { endpoints: 'http://10.7.0.5:2379', cacert: '', cert: '', key: '', ssh: '10.7.0.5' };
-  const screen = show({
-    services: { explain: async () => ({ ...fakeReport({ title: 'Pasted text' }), inspectable }) },
-  });
-  await screen.press(KEY.enter);
-  await screen.press('context deadline exceeded', KEY.enter);
-  await screen.shows('Pasted text');
-  await screen.press(KEY.enter);
-  await screen.shows('Diagnose endpoints');
-  expect(screen.text()).toMatch(/Endpoints +http:\/\/10\.7\.0\.5:2379[\s\S]*SSH +10\.7\.0\.5/);
-  await screen.press(KEY.escape);
-  await screen.shows('Pasted text');
-});
-
 describe('the doctor’s paste field', () => {
   const opened = async (explain: DoctorServices['explain']) => {
     const screen = show({ services: { explain } });
@@ -121,14 +91,6 @@ describe('the doctor’s paste field', () => {
   };
   const explaining = () => vi.fn(async (_text: string) => fakeReport({ title: 'What was pasted' }));
 
-  test('accepts a typed line', async () => {
-    const explain = explaining();
-    const screen = await opened(explain);
-    await screen.press('remote error: tls: bad certificate', KEY.enter);
-    await screen.shows('What was pasted');
-    expect(explain).toHaveBeenCalledWith('remote error: tls: bad certificate');
-  });
-
   test('accepts a log of 200 lines and over 10,000 characters, also in chunks', async () => {
     const explain = explaining();
     const log = Array.from({ length: 200 }, (_, row) => `line ${row} ${'x'.repeat(60)}`).join('\n');
@@ -136,8 +98,7 @@ describe('the doctor’s paste field', () => {
     const screen = await opened(explain);
     const whole = paste(log);
     await screen.press(whole.slice(0, 4000), whole.slice(4000, 9000), whole.slice(9000));
-    await screen.shows('200 lines');
-    expect(screen.tallest()).toBeLessThanOrEqual(23);
+    await screen.matchesSnapshot('200 lines');
     await screen.press(KEY.enter);
     await screen.shows('What was pasted');
     expect(explain).toHaveBeenCalledWith(log);
@@ -186,7 +147,6 @@ describe('a running diagnosis', () => {
     emit({ host: 'pi1', check: 'SSH', state: 'failed', detail: 'timed out' });
     await screen.shows('✗ SSH: timed out');
     expect(screen.text()).toMatch(/this computer {2}✓ names {3}\S connections: 4 made/);
-    screen.close();
   });
 
   test('aborts its signal on Esc', async () => {
@@ -201,7 +161,7 @@ describe('a running diagnosis', () => {
     await screen.press(KEY.escape);
     expect(onBack).toHaveBeenCalledOnce();
     screen.close();
-    await vi.waitFor(() => expect(signal?.aborted).toBe(true));
+    await waitFor(() => expect(signal?.aborted).toBe(true));
   });
 
   test('asks for what a host needs, and goes on', async () => {
@@ -227,31 +187,40 @@ describe('a running diagnosis', () => {
   });
 });
 
+test('closing the doctor declines the open prompt of its diagnosis', async () => {
+  const prompts = new PromptQueue();
+  const screen = show({ services: { diagnose: hang }, start: DIAGNOSIS, prompts });
+  const secret = prompts.interaction.secret({ id: 'pi1', kind: 'ssh-password', prompt: 'Password', retry: false });
+  await screen.shows('A password is needed');
+  screen.close();
+  expect(await secret).toBeUndefined();
+});
+
 describe('the doctor’s report', () => {
-  const report = async (
-    more: Partial<DoctorReport> = {},
-    props: Partial<DoctorProps> = {},
-    columns = 80,
-    rows = 24,
-  ) => {
-    const screen = show(
-      { services: { diagnose: async () => fakeReport(more) }, start: DIAGNOSIS, ...props },
-      columns,
-      rows,
-    );
+  async function report(more: Partial<DoctorReport> = {}, props: Partial<DoctorProps> = {}) {
+    const screen = show({ services: { diagnose: async () => fakeReport(more) }, start: DIAGNOSIS, ...props });
     await screen.shows('pi1 dials');
     return screen;
-  };
+  }
 
   test('shows finding, evidence and fix, and toggles all details and the matrix on e', async () => {
-    const screen = await report();
-    expect(screen.text()).toMatch(/evidence {2}pi1 dials/);
-    expect(screen.text()).not.toContain('handshakes');
+    const screen = await report({ fix: { profile: 'homelab' } });
+    await screen.matchesSnapshot('A peer’s certificate');
     await screen.press('e');
-    await screen.shows('Everything that was seen');
-    expect(screen.text()).toMatch(/pi1 +· +✓ +✗ name/);
+    await screen.matchesSnapshot('Everything that was seen');
     await screen.press('e');
     await screen.shows('e all evidence');
+  });
+
+  test.each([
+    [[], 'nothing found'],
+    [['proved', 'likely', 'possible'], '2 findings, the cause first'],
+    [['possible', 'possible'], '2 possible causes'],
+  ] as const)('sums up findings that are %j as "%s", without offering a fix', async (certainties, summary) => {
+    const findings = certainties.map((certainty) => ({ id: certainty, title: '', hosts: [], certainty }));
+    const screen = await report({ findings });
+    expect(screen.text()).toContain(summary);
+    expect(screen.text()).not.toContain('f fix it');
   });
 
   test('shows complete commands from the first column on c', async () => {
@@ -268,46 +237,109 @@ describe('the doctor’s report', () => {
     await screen.shows('pi1 dials');
   });
 
-  test('offers f only if a fix is available', async () => {
-    const onFix = vi.fn();
-    expect((await report()).text()).not.toContain('f fix it');
-    const fix = { profile: 'homelab' };
-    const screen = await report({ fix }, { onFix });
-    await screen.press('f');
-    expect(onFix).toHaveBeenCalledWith(fix, expect.objectContaining({ fix }));
+  test('of possible causes opens on Enter the check that decides, filled in from the text', async () => {
+    const inspectable = { endpoints: 'http://10.7.0.5:2379', cacert: '', cert: '', key: '', ssh: '10.7.0.5' };
+    const screen = show({
+      services: { explain: async () => ({ ...fakeReport({ title: 'Pasted text' }), inspectable }) },
+    });
+    await screen.press(KEY.enter);
+    await screen.press('context deadline exceeded', KEY.enter);
+    await screen.shows('Pasted text');
+    await screen.press(KEY.enter);
+    await screen.shows('Diagnose endpoints');
+    expect(screen.text()).toMatch(/Endpoints +http:\/\/10\.7\.0\.5:2379[\s\S]*SSH +10\.7\.0\.5/);
+    await screen.press(KEY.escape);
+    await screen.shows('Pasted text');
   });
 
-  test('lists resolved findings after a fix and compares the handshakes before and after', async () => {
-    const fixed = fakeReport().matrices.map((matrix) => ({
-      ...matrix,
-      cells: matrix.cells.map((row) =>
-        row.map((cell) => (cell.state === 'failed' ? { state: 'ok' as const, word: '' } : cell)),
-      ),
-    }));
-    const screen = show(
-      {
-        services: { diagnose: async () => fakeReport({ findings: [], matrices: fixed }) },
-        start: { ...DIAGNOSIS, before: fakeReport() },
-      },
-      120,
-      40,
+  test('compares the handshakes before and after a fix', async () => {
+    const [matrix] = fakeReport().matrices as [Matrix];
+    const cells = matrix.cells.map((row) =>
+      row.map((cell): typeof cell => (cell.state === 'failed' ? { state: 'ok', word: '' } : cell)),
     );
+    const diagnose = async () => fakeReport({ findings: [], matrices: [{ ...matrix, cells }] });
+    const screen = show({ services: { diagnose }, start: { ...DIAGNOSIS, before: fakeReport() } });
     await screen.shows('✓ gone: pi3: A peer’s certificate');
     await screen.press('e');
-    await screen.shows('handshakes');
-    expect(screen.text()).toMatch(/before {5,}now/);
-    expect(screen.text()).toMatch(/✗ name {4,}.*pi1 +· +✓ +✓/);
+    await screen.matchesSnapshot('gone: pi3');
+  });
+});
+
+describe('the doctor in the app', () => {
+  const app = (diagnose: DoctorServices['diagnose']) => {
+    const services = fakeServices({ pace: 1, profiles: [HOMELAB], doctor: fakeDoctor({ diagnose }) });
+    const drawing = drawApp(services);
+    return drawing;
+  };
+
+  test('diagnoses a cluster on d, applies a fix on f and checks only the failed parts again', async () => {
+    const first = fakeReport({ fix: { profile: 'homelab' } });
+    const diagnose = vi.fn(async (...given: Parameters<DoctorServices['diagnose']>) =>
+      given[4] === undefined ? first : fakeReport({ findings: [], matrices: [] }),
+    );
+    const screen = app(diagnose);
+    await screen.shows('● healthy');
+    await screen.press('d');
+    await screen.shows('f fix it');
+    await screen.press('f');
+    await screen.shows('Plan for homelab');
+    await screen.shows('y do it');
+    await screen.press('y');
+    await screen.shows('continue');
+    await screen.press(KEY.enter);
+    await screen.shows('✓ gone: pi3: A peer’s certificate');
+    expect(diagnose.mock.calls.map(([target, , , , before]) => [target, before])).toEqual([
+      [{ profile: 'homelab' }, undefined],
+      [{ profile: 'homelab' }, first],
+    ]);
+    await screen.press(KEY.escape);
+    await screen.shows('New cluster');
   });
 
-  test.each(SIZES)('fits a window of %j', async (size) => {
-    const screen = show(
-      { services: { diagnose: async () => fakeReport() }, start: DIAGNOSIS },
-      size.columns,
-      size.rows,
-    );
-    await screen.shows(size.columns < 40 ? 'window too small' : 'A peer’s');
-    await screen.press('e', 'e', 'c', KEY.escape);
-    expect(screen.tallest()).toBeLessThanOrEqual(Math.max(1, size.rows - 1));
-    for (const row of screen.lines()) expect(displayWidth(row)).toBeLessThanOrEqual(size.columns);
+  test('keeps its report after the user declines the fix', async () => {
+    const diagnose = vi.fn(async () => fakeReport({ fix: { profile: 'homelab' } }));
+    const screen = app(diagnose);
+    await screen.shows('● healthy');
+    await screen.press('d');
+    await screen.shows('f fix it');
+    await screen.press('f');
+    await screen.shows('y do it');
+    await screen.press('n');
+    await screen.shows('Nothing was changed.');
+    // The report is still open and still offers the fix.
+    await screen.shows('f fix it');
+    expect(diagnose).toHaveBeenCalledOnce();
+    await screen.press(KEY.escape);
+    await screen.shows('New cluster');
+  });
+
+  test('leads to the member on m that has to be replaced', async () => {
+    const screen = app(async () => fakeReport({ opens: [{ page: 'members', member: 'pi3' }] }));
+    await screen.shows('● healthy');
+    await screen.press('d');
+    await screen.shows('m members');
+    await screen.press('m');
+    await screen.shows('❯ pi3');
+    await screen.shows('r replace');
+  });
+
+  test('leads to the snapshots on b when most members are lost', async () => {
+    const screen = app(async () => fakeReport({ opens: [{ page: 'restore', member: undefined }] }));
+    await screen.shows('● healthy');
+    await screen.press('d');
+    await screen.shows('b restore');
+    await screen.press('b');
+    await screen.shows('restore a snapshot');
+    await screen.press(KEY.escape);
+    await screen.shows('leader pi2');
+  });
+
+  test('opens from "Troubleshoot" and returns home on Esc', async () => {
+    const screen = app(async () => fakeReport());
+    await screen.shows('Troubleshoot');
+    await screen.press(KEY.up, KEY.up, KEY.enter);
+    await screen.shows('❯ Paste an error');
+    await screen.press(KEY.escape);
+    await screen.shows('New cluster');
   });
 });

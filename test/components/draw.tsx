@@ -1,198 +1,194 @@
-/** Draws a screen in a window of any size, without a terminal: frames as text, keys as a person's. */
+/** Draws screens without a terminal and on a fake clock: keys go in, frames come out as text. */
+
 import { EventEmitter } from 'node:events';
 import { render } from 'ink';
 import type { ReactNode } from 'react';
-import { expect, onTestFinished } from 'vitest';
-import { App, type AppProps } from '../../components/app.tsx';
+import { expect, onTestFinished, vi } from 'vitest';
+import { App } from '../../components/app.tsx';
 import { Keys } from '../../components/keys.tsx';
-import { type Rows, toTexts } from '../../components/lines.ts';
-import type { AppServices } from '../../components/services.ts';
-import { flatten } from '../../src/base/nested.ts';
-import { fixedTerminal, Root, type WindowSize } from '../../src/terminal/ink.ts';
+import type { AppServices, ExitReport, StartAt } from '../../components/services.ts';
+import { fixedTerminal, Root, type Terminal, type WindowSize } from '../../src/terminal/ink.ts';
 import { displayWidth } from '../../src/terminal/width.ts';
-
-class Output extends EventEmitter {
-  frame = '';
-  tallest = 0;
-  constructor(readonly columns: number) {
-    super();
-  }
-  write(frame: string): boolean {
-    this.frame = frame;
-    this.tallest = Math.max(this.tallest, frame.split('\n').length);
-    return true;
-  }
-}
-
-class Input extends EventEmitter {
-  readonly isTTY = true;
-  setEncoding() {}
-  setRawMode() {}
-  resume() {}
-  pause() {}
-  ref() {}
-  unref() {}
-  read() {
-    return null;
-  }
-}
+import { NOW } from '../terminal/fixtures/cluster.ts';
+// The plan screen loads this on first use, which takes real time.
+import '../../src/plan/render.ts';
 
 export const KEY = {
   enter: '\r',
   escape: '\x1b',
   up: '\x1b[A',
   down: '\x1b[B',
-  tab: '\t',
-  ctrlC: '\x03',
-  pageDown: '\x1b[6~',
+  right: '\x1b[C',
+  left: '\x1b[D',
+  home: '\x1b[H',
   end: '\x1b[F',
+  pageUp: '\x1b[5~',
+  pageDown: '\x1b[6~',
+  tab: '\t',
+  shiftTab: '\x1b[Z',
+  ctrlC: '\x03',
   backspace: '\x7f',
   /** Empties a text field. */
   clear: '\x15',
 };
 
-export interface Drawing {
-  /** The frame as text, without styles. */
-  text(): string;
-  /** With styles. */
-  frame(): string;
-  lines(): string[];
-  /** Rows of the tallest frame so far. */
-  tallest(): number;
-  /** Types keys one after the other and lets the screen follow. */
-  press(...keys: string[]): Promise<void>;
-  /** Waits until the frame shows the text. */
-  shows(text: string): Promise<void>;
-  close(): void;
+export const paste = (text: string): string => `\x1b[200~${text}\x1b[201~`;
+
+/** A service call that never answers. */
+export const hang = (): Promise<never> => new Promise(() => {});
+
+/** Advances the clock, then lets React finish. The clock is real if the screen is in a real terminal. */
+export async function settle(ms = 0): Promise<void> {
+  if (vi.isFakeTimers()) await vi.advanceTimersByTimeAsync(ms);
+  else await new Promise((resolve) => setTimeout(resolve, ms));
+  for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
 }
 
-export const WINDOWS: readonly WindowSize[] = [
-  { columns: 60, rows: 20 },
-  { columns: 80, rows: 24 },
-  { columns: 120, rows: 40 },
-  { columns: 200, rows: 50 },
-];
-export const SIZES: readonly WindowSize[] = [...WINDOWS, { columns: 20, rows: 5 }];
+const realSetTimeout = setTimeout;
 
-/** Never taller than the window less one row, never wider. */
-export function expectFits(drawing: Drawing, { columns, rows }: WindowSize): void {
-  expect(drawing.tallest()).toBeLessThanOrEqual(rows - 1);
-  for (const line of drawing.lines()) expect(displayWidth(line)).toBeLessThanOrEqual(columns);
-}
-
-/**
- * Lets the screen follow: some milliseconds, and turns of the event loop, in which React works. On a busy machine the time alone
- * may be over before the first turn.
- */
-export async function settle(ms = 5): Promise<void> {
-  await new Promise((resolve) => setTimeout(resolve, ms));
-  for (let turn = 0; turn < 10; turn++) await new Promise((resolve) => setImmediate(resolve));
-}
-
-/** The frame once it moves no more and nothing is loaded. @param isReady what it still waits for */
-export async function readFrame(drawing: Drawing, isReady: (frame: string) => boolean = () => true): Promise<string> {
-  for (let before = '', tries = 0; tries < 1000; tries++) {
-    await settle(2);
-    const frame = drawing.text();
-    if (frame === before && !/[⠋⠙⠸⠴⠦⠇]/.test(frame) && isReady(frame)) return frame.replaceAll(/ +$/gm, '');
-    before = frame;
+/** Advances the clock in steps of 10 ms until the check stops throwing, for at most 10 s. */
+export async function waitFor(check: () => void): Promise<void> {
+  for (let step = 0; ; step++) {
+    try {
+      return check();
+    } catch (error) {
+      if (step === 1000) throw error;
+    }
+    await settle(10);
+    // A module that is loaded on first use needs real time.
+    if (step > 500) await new Promise((resolve) => realSetTimeout(resolve, 10));
   }
-  throw new Error(`never at rest:\n${drawing.text()}`);
 }
 
-/** Files whose tests end while a screen still works, compare their frames themselves, or draw in other languages. */
-const WITHOUT_LAST_FRAME = /\/(?:enter|flow-frames|languages|pages|run-screen)\./;
-/** A clock at the end of a line, or a question that can be answered only after some time to read it. */
-const IS_CHANGING = /\d:\d\d$|\b(?:n|esc) no, |(?:⏎|enter) show\b|Name of its profile/m;
-
-/** Compares a test's last frame whole, so that a test that looks for one text also notices a wrong one beside it. */
-async function expectSameFrame(drawing: Drawing): Promise<void> {
-  if (WITHOUT_LAST_FRAME.test(expect.getState().testPath ?? '')) return;
-  const frame = await readFrame(drawing);
-  if (!IS_CHANGING.test(frame)) expect(frame).toMatchSnapshot();
+/** Stands for Ink's input and output, and for the window around them. */
+class FakeWindow extends EventEmitter {
+  readonly isTTY = true;
+  frame = '';
+  constructor(
+    public size: WindowSize,
+    public hasUnicode = true,
+  ) {
+    super();
+  }
+  get columns(): number {
+    return this.size.columns;
+  }
+  write(frame: string): boolean {
+    this.frame = frame;
+    return true;
+  }
+  setEncoding() {}
+  setRawMode() {}
+  resume() {}
+  pause() {}
+  ref() {}
+  unref() {}
 }
 
-/** The app, over these services. */
-export const drawApp = (services: AppServices, props: Partial<AppProps> = {}, size?: WindowSize, unicode?: boolean) =>
-  draw(
-    <App
-      services={services}
-      signal={new AbortController().signal}
-      onInterrupt={() => {}}
-      onExit={() => {}}
-      {...props}
-    />,
-    size,
-    unicode,
-  );
+const createTerminal = (window: FakeWindow): Terminal => ({
+  ...fixedTerminal(window.size),
+  get hasUnicode() {
+    return window.hasUnicode;
+  },
+  size: () => window.size,
+  onResize: (listener) => {
+    window.on('change', listener);
+    return () => window.off('change', listener);
+  },
+});
 
-/** Rendered rows as text, without the spaces at their ends. */
-export const joinRows = (rows: Rows): string =>
-  toTexts(rows)
-    .map((each) => each.trimEnd())
-    .join('\n');
+const joinWords = (text: string): string => text.replace(/\s+/g, ' ');
 
-/** What stands out of the rendered rows by its colour. */
-export const listColours = (rows: Rows): string[] =>
-  flatten(rows).flatMap(({ spans }) =>
-    spans.flatMap(({ text, role }) =>
-      role === undefined || role === 'dim' || text.trim() === '' ? [] : `${role.padEnd(7)}${text.trim()}`,
-    ),
-  );
+export type Drawing = ReturnType<typeof draw>;
 
-/** Closed after the test, which compares its last frame. A test that ends while something is loaded closes it itself. */
-export function draw(
-  tree: ReactNode,
-  size: WindowSize = { columns: 80, rows: 24 },
-  unicode = true,
-  isScreenReaderEnabled = false,
-): Drawing {
-  const stdout = new Output(size.columns);
-  const stdin = new Input();
+/** The screen is closed after the test. */
+export function draw(tree: ReactNode, size: WindowSize = { columns: 80, rows: 24 }, isScreenReaderEnabled = false) {
+  if (!vi.isFakeTimers()) {
+    // The health pane shows the local time.
+    vi.stubEnv('TZ', 'UTC');
+    vi.useFakeTimers({
+      now: NOW - 3_600_000,
+      toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date', 'performance'],
+    });
+    onTestFinished(() => void vi.useRealTimers().unstubAllEnvs());
+  }
+  const window = new FakeWindow(size);
+  const stream = window as never;
   const app = render(
-    <Root terminal={fixedTerminal(size, unicode)}>
+    <Root terminal={createTerminal(window)}>
       <Keys onInterrupt={() => {}}>{tree}</Keys>
     </Root>,
-    {
-      stdout: stdout as never,
-      stdin: stdin as never,
-      debug: true,
-      exitOnCtrlC: false,
-      patchConsole: false,
-      isScreenReaderEnabled,
-    },
+    { stdout: stream, stdin: stream, debug: true, exitOnCtrlC: false, patchConsole: false, isScreenReaderEnabled },
   );
-  const text = () => stdout.frame.replace(/\x1b\[[0-9;]*m/g, '');
-  let isOpen = true;
-  const close = () => {
-    isOpen = false;
-    app.unmount();
+  const close = () => app.unmount();
+  onTestFinished(close);
+
+  /** The frame without styles. */
+  const text = () => window.frame.replace(/\x1b\[[0-9;]*m/g, '');
+  const lines = () => text().split('\n');
+  /** The frame on one line, for sentences that may be wrapped. */
+  const words = () => joinWords(text());
+  /** Waits until the frame has the text. */
+  const shows = (wanted: string | RegExp) =>
+    waitFor(() => {
+      const isShown = typeof wanted === 'string' ? text().includes(wanted) : wanted.test(text());
+      if (!isShown) throw new Error(`never shown: ${wanted}\n${text()}`);
+    });
+
+  async function press(...keys: string[]): Promise<void> {
+    await settle();
+    for (const key of keys) {
+      window.emit('data', key);
+      // A lone Esc counts as a key only if nothing follows for a while.
+      await settle(key === KEY.escape ? 50 : 0);
+      await settle(5);
+    }
+  }
+
+  async function resize(to: WindowSize, hasUnicode = true): Promise<void> {
+    Object.assign(window, { size: { ...to }, hasUnicode });
+    window.emit('change');
+    await settle();
+    expect(lines().length).toBeLessThan(to.rows);
+    expect(lines().filter((each) => displayWidth(each) > to.columns)).toEqual([]);
+  }
+
+  /** Checks that the screen fits other windows, keeps the essential text there, and can do without Unicode. */
+  async function fits(essential: string): Promise<void> {
+    await shows(essential);
+    const { size: before } = window;
+    await resize({ columns: 120, rows: 40 }, false);
+    expect(text()).toMatch(/^[\x20-\x7e\n]+$/);
+    await resize({ columns: 60, rows: 20 });
+    expect(words()).toContain(joinWords(essential));
+    await resize(before);
+  }
+
+  /** Compares the whole frame with its snapshot, and checks other windows with {@link fits}. Use it once per screen. */
+  async function matchesSnapshot(essential: string): Promise<void> {
+    await shows(essential);
+    await settle();
+    expect(text().replaceAll(/ +$/gm, '')).toMatchSnapshot();
+    await fits(essential);
+  }
+
+  return { text, lines, words, press, shows, resize, fits, matchesSnapshot, close };
+}
+
+/** The whole app. `interruption` stands for the signals of the process. */
+export function drawApp(services: AppServices, start?: StartAt, size?: WindowSize) {
+  const onExit = vi.fn<(report: ExitReport) => void>();
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  const app = <App {...{ services, start, signal, onExit }} onInterrupt={() => interruption.abort()} />;
+  return { ...draw(app, size), onExit, interruption };
+}
+
+/** Calls of a service that end when the test says so. */
+export function holdCalls<Args extends unknown[], Result>() {
+  const calls: { args: Args; resolve(result: Result): void; reject(error: unknown): void }[] = [];
+  return {
+    calls,
+    call: (...args: Args) => new Promise<Result>((resolve, reject) => calls.push({ args, resolve, reject })),
   };
-  const drawing: Drawing = {
-    text,
-    frame: () => stdout.frame,
-    lines: () => text().split('\n'),
-    tallest: () => stdout.tallest,
-    press: async (...keys) => {
-      await settle();
-      for (const key of keys) {
-        stdin.emit('data', key);
-        // A lone Esc is one only when nothing follows for a while.
-        await settle(key === KEY.escape ? 60 : 5);
-      }
-    },
-    shows: async (wanted) => {
-      for (let tries = 0; tries < 400; tries++) {
-        if (text().includes(wanted)) return;
-        await settle(10);
-      }
-      throw new Error(`never shown: ${wanted}\n${text()}`);
-    },
-    close,
-  };
-  onTestFinished(async ({ task }) => {
-    if (isOpen && task.result?.state !== 'fail') await expectSameFrame(drawing);
-    close();
-  });
-  return drawing;
 }

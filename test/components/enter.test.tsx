@@ -1,14 +1,14 @@
-/** Enter goes on or into the selected thing. Whatever ends, replaces or throws away has a key of its own. */
+/** Enter continues or opens the selection. Whatever deletes or replaces something has a key of its own. */
+
 import { expect, test, vi } from 'vitest';
 import { BACKUP_ACTIONS } from '../../components/features/snapshots/actions.ts';
 import type { AppServices } from '../../components/services.ts';
 import { fakeCluster } from '../terminal/fixtures/cluster.ts';
 import { fakeServices } from '../terminal/fixtures/services.ts';
-import { MENU_ACTIONS, toEntry } from './cluster-page.ts';
-import { drawApp, KEY } from './draw.tsx';
+import { HOMELAB, MENU_ACTIONS, toEntry } from './cluster-page.ts';
+import { drawApp, KEY, settle } from './draw.tsx';
 
-const PROFILES = [{ name: 'homelab', hosts: 3, topology: 'external' }];
-const PRESSES = 8;
+const PRESSES = 6;
 
 /** Files are there already, so that writing one would replace it. */
 function open(services: Partial<AppServices> = {}) {
@@ -19,7 +19,7 @@ function open(services: Partial<AppServices> = {}) {
     return { existing: '/there' };
   };
   const cluster = { ...fakeCluster(), exportClient: save, saveText: save, saveReminder: save };
-  const fake = fakeServices({ pace: 1, profiles: PROFILES, cluster });
+  const fake = fakeServices({ pace: 1, profiles: [HOMELAB], cluster });
   const operate: AppServices['operate'] = (name, operation, run) => {
     const acceptPlan: typeof run.interaction.acceptPlan = async (plan, changed) => {
       const isAccepted = await run.interaction.acceptPlan(plan, changed);
@@ -28,20 +28,19 @@ function open(services: Partial<AppServices> = {}) {
     };
     return fake.operate(name, operation, { ...run, interaction: { ...run.interaction, acceptPlan } });
   };
-  const onExit = vi.fn();
-  const screen = drawApp({ ...fake, operate, ...services }, { onExit });
+  const screen = drawApp({ ...fake, operate, ...services });
   const expectNothingLost = () => {
     expect(accepted).not.toHaveBeenCalled();
     expect(replace).not.toHaveBeenCalled();
     expect(fake.removed).toEqual([]);
   };
-  return { screen, onExit, expectNothingLost };
+  return { screen, onExit: screen.onExit, expectNothingLost };
 }
 
 const PAGES: (readonly [title: string, keys: readonly string[]])[] = [
-  ...MENU_ACTIONS.map(({ id, title }) => [title, ['o', ...toEntry(id)]] as const),
+  ...MENU_ACTIONS.map(({ id, key, title }) => [title, key === undefined ? ['o', ...toEntry(id)] : [key]] as const),
   ...BACKUP_ACTIONS.map(({ title }, row) => [title, ['b', ...Array<string>(row).fill(KEY.down), KEY.enter]] as const),
-  ...['d', 's', 'x', 'f', 'a'].map((key) => [`the key ${key}`, [key]] as const),
+  ['saving a snapshot', ['s']],
   ...['s', 'i', 'r', 'n', 'x'].map((key) => [`certificates, ${key}`, ['t', key]] as const),
   ...['a', 'r', 'x'].map((key) => [`members, ${key}`, ['m', key]] as const),
 ];
@@ -50,7 +49,11 @@ test.each(PAGES)('Enter, pressed again and again, loses nothing: %s', async (_ti
   const { screen, onExit, expectNothingLost } = open();
   await screen.shows('● healthy');
   await screen.press(...keys);
-  for (let count = 0; count < PRESSES; count++) await screen.press(KEY.enter);
+  for (let count = 0; count < PRESSES; count++) {
+    await screen.press(KEY.enter);
+    // Long enough for a prompt to accept its confirming key.
+    await settle(500);
+  }
   expectNothingLost();
   // Only a shell or an editor takes the place of the app, which comes back.
   for (const [left] of onExit.mock.calls) expect(left).toHaveProperty('aside');

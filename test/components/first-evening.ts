@@ -1,10 +1,13 @@
 /** Walks as a newcomer does from the home screen to a healthy cluster, and counts what that takes. */
+
 import { sleep } from '../setup/process.ts';
 
 /** A drawing, or a real terminal. */
 interface Screen {
   text(): string | Promise<string>;
   press(...keys: string[]): Promise<void>;
+  /** Default: waits in real time. */
+  pause?(ms: number): Promise<void>;
 }
 
 export interface Evening {
@@ -62,7 +65,7 @@ export async function walkFirstEvening(screen: Screen, newcomer: Newcomer, timeo
     const found = SCREENS.find(([, shows]) => shows.test(frame));
     if (found === undefined || `${found[1]}` === before) {
       if (performance.now() - since > timeoutMs) throw new Error(`no way on from here:\n${frame}`);
-      await sleep(20);
+      await (screen.pause ?? sleep)(20);
       continue;
     }
     const [name, shows, act] = found;

@@ -1,81 +1,143 @@
-/** The health pane: selecting a member, the member page at every size, and the doctor. */
+/** The health pane: its table, its keys, polling, and the page of a member. */
 
 import { describe, expect, test, vi } from 'vitest';
-import { renderFingerprint } from '../../components/features/certs/certificate-details.ts';
-import { toText, toTexts } from '../../components/lines.ts';
-import { HealthPane } from '../../components/screens/health-pane.tsx';
+import type { Rows } from '../../components/lines.ts';
+import { renderHealthBody, renderHealthTitle } from '../../components/screens/health-lines.ts';
+import { HealthPane, type HealthPaneProps } from '../../components/screens/health-pane.tsx';
 import { renderMember } from '../../components/screens/member-lines.ts';
-import { renderGraph, summarizeValues } from '../../components/widgets/meters.ts';
-import type { ClusterHealth, HealthSource } from '../../src/health/types.ts';
+import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
+import type { ClusterHealth, HealthSource, MemberHealth } from '../../src/health/types.ts';
 import type { CertificateInfo } from '../../src/pki/types.ts';
-import { displayWidth } from '../../src/terminal/width.ts';
 import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
-import { draw, expectFits, KEY, WINDOWS } from './draw.tsx';
+import { draw, KEY, settle } from './draw.tsx';
+import { expectWithin, joinRows, listColours } from './rows.ts';
 
-const LEFT = '\x1b[D';
-const RIGHT = '\x1b[C';
-const NOW = Date.UTC(2026, 10, 21, 14, 2, 31);
 const DAY = 86_400_000;
-const PRINT = `SHA256:${Array.from({ length: 32 }, (_, index) => (index + 160).toString(16).toUpperCase()).join(':')}`;
+const AT = Date.UTC(2026, 10, 21, 14, 2, 31);
+const DOWN = { up: false, role: 'unknown' } as const;
 
-const certificate = (more: Partial<CertificateInfo> = {}): CertificateInfo => ({
-  fingerprint: PRINT,
-  subject: 'CN=pi1',
-  commonName: 'pi1',
+const certificate = (name: string, more: object = {}): CertificateInfo => ({
+  fingerprint: `SHA256:${name.padEnd(8, '0').replace(/./g, (letter) => `${letter.charCodeAt(0).toString(16)}:`)}00`,
+  serial: '4A11',
+  commonName: name,
+  subject: `CN=${name}`,
   issuer: 'CN=homelab CA',
-  serial: '0A1B2C',
-  dnsNames: ['etcd.az1.home', 'localhost'],
-  ipAddresses: ['10.0.11.1'],
-  notBefore: NOW - 10 * DAY,
-  notAfter: NOW + 312.5 * DAY,
-  isCa: false,
-  keyUsage: [],
-  extendedKeyUsage: ['serverAuth', 'clientAuth'],
+  dnsNames: [`${name}.home`],
+  ipAddresses: ['10.0.20.11'],
+  notBefore: AT - 10 * DAY,
+  notAfter: AT + 312 * DAY,
   publicKeyAlgorithm: 'ecdsa-p256',
+  publicKey: name,
   signatureAlgorithm: 'ecdsa-with-SHA256',
-  publicKey: '',
+  isCa: false,
   selfSigned: false,
+  keyUsage: ['digitalSignature'],
+  extendedKeyUsage: ['serverAuth', 'clientAuth'],
   ...more,
 });
-const ROOT = certificate({
-  subject: 'CN=homelab CA',
-  issuer: 'CN=homelab CA',
-  fingerprint: PRINT.replace('A0', 'FF'),
-  isCa: true,
-  selfSigned: true,
-  dnsNames: [],
-  ipAddresses: [],
-});
+
+const CA = certificate('homelab CA', { isCa: true, selfSigned: true, dnsNames: [], ipAddresses: [] });
+
+const MEMBERS: readonly MemberHealth[] = [
+  fakeMember('pi1', { role: 'leader' }, { chain: [certificate('pi1'), CA] }),
+  fakeMember(
+    'pi2',
+    { lag: 1204, daysLeft: 12, remarks: ['slow disk? fsync 41 ms', 'its clock is 3 s behind'] },
+    { raftAppliedIndex: 13_200, latencyMs: 100.1, viaSsh: true, alarms: ['NOSPACE', 'CORRUPT', 'OTHER'] },
+  ),
+  fakeMember(
+    'pi3',
+    { role: 'learner', daysLeft: 1, isShortLived: true, lag: -2 },
+    { latencyMs: 100, dbInUseBytes: undefined, raftAppliedIndex: undefined, term: undefined, tls: 'plain' },
+  ),
+  fakeMember(
+    'pi4',
+    { ...DOWN, daysLeft: -1, remarks: ['connection refused: is etcd running?'] },
+    {
+      error: 'connection refused',
+      ...{ raftIndex: undefined, dbBytes: undefined, version: undefined, memberId: undefined, clusterId: undefined },
+      tls: 'none',
+    },
+  ),
+  fakeMember(
+    'pi5',
+    { ...DOWN, daysLeft: undefined },
+    {
+      error: 'its certificate has expired',
+      latencyMs: undefined,
+      ...{ dbBytes: 0, dbInUseBytes: 0 },
+      tls: 'refused-by-us',
+    },
+  ),
+];
+
+const CLUSTERS: Readonly<Record<string, ClusterHealth>> = {
+  'each kind of member': fakeHealth([...MEMBERS], {
+    state: 'degraded',
+    quorum: '3 of 5 up, none may fail',
+    remarks: ['Two members are down.'],
+  }),
+  'no quorum': fakeHealth(MEMBERS.slice(2, 4), {
+    state: 'no-quorum',
+    quorum: '1 of 2 up, 2 are needed',
+    ...{ leader: undefined, term: undefined },
+    remarks: ['The cluster takes no writes.'],
+  }),
+  'all well': fakeHealth([fakeMember('pi1', { role: 'leader' })], { quorum: '1 of 1 up', leader: 'pi1' }),
+};
 
 const cluster = (): ClusterHealth =>
   fakeHealth([
-    fakeMember('pi1', {}, { chain: [certificate(), ROOT] }),
+    fakeMember('pi1', {}, { chain: [certificate('pi1'), CA] }),
     fakeMember('pi2', { role: 'leader' }),
     fakeMember('pi3', { role: 'learner', remarks: ['a learner: has no vote yet'] }),
   ]);
 
-const sourceOf = (health: () => ClusterHealth, recorded: HealthSource['recorded'] = []): HealthSource => ({
+const sourceOf = (health: () => ClusterHealth): HealthSource => ({
   title: 'homelab',
-  recorded,
   sample: async () => health(),
-  close: () => {},
+  close() {},
 });
 
-const show = (tree: React.ReactNode, columns = 80, rows = 24, unicode = true) => draw(tree, { columns, rows }, unicode);
+const openPane = (props: Partial<HealthPaneProps> = {}) =>
+  draw(<HealthPane source={sourceOf(cluster)} interval={60_000} onQuit={() => {}} {...props} />);
 
 describe('the health pane', () => {
+  test('shows the members and its keys, and explains them on ?', async () => {
+    const pane = openPane({ source: livingSource() });
+    await pane.matchesSnapshot('3 of 3 up');
+    await pane.press('?');
+    await pane.matchesSnapshot('Keys that work here');
+  });
+
+  test('offers the main actions of a saved cluster', async () => {
+    const onAction = vi.fn();
+    const pane = openPane({ onAction, actions: CLUSTER_MENU, isLast: false });
+    await pane.fits('o more');
+    expect(pane.words()).toContain('e shell p programs b backups m members c settings u upgrade o more');
+    await pane.press('o');
+    expect(onAction).toHaveBeenCalledWith('more');
+  });
+
+  test('keeps the selected one of fifty members visible', async () => {
+    const pane = openPane({ source: livingSource(50) });
+    await pane.shows('50 of 50 up');
+    await pane.press(KEY.end);
+    await pane.fits('❯ pi50');
+  });
+
   test('selects members with arrows and j/k, opens one with Enter and switches with arrows and Tab', async () => {
-    const pane = show(<HealthPane source={sourceOf(cluster)} interval={60_000} onQuit={() => {}} />);
+    const pane = openPane();
     await pane.shows('❯ pi1');
     await pane.press(KEY.down, 'j', 'k', KEY.enter);
     await pane.shows('2 of 3');
     expect(pane.text()).toContain('leader: every write goes through it');
-    await pane.press(RIGHT);
+    await pane.press(KEY.right);
     await pane.shows('3 of 3');
     expect(pane.text()).toContain('has no vote yet and does not count');
     await pane.press(KEY.tab);
     await pane.shows('1 of 3');
-    await pane.press(LEFT);
+    await pane.press(KEY.left);
     await pane.shows('pi3   learner   3 of 3');
     await pane.press(KEY.escape);
     await pane.shows('❯ pi3');
@@ -83,11 +145,11 @@ describe('the health pane', () => {
 
   test('quits on q, also from a member page, without a pointer in the last frame', async () => {
     const onQuit = vi.fn();
-    const pane = show(<HealthPane source={sourceOf(cluster)} interval={60_000} onQuit={onQuit} />);
+    const pane = openPane({ onQuit });
     await pane.shows('❯ pi1');
     await pane.press(KEY.enter, 'q');
     expect(onQuit).toHaveBeenCalledOnce();
-    const overview = show(<HealthPane source={sourceOf(cluster)} interval={60_000} onQuit={onQuit} />);
+    const overview = openPane({ onQuit });
     await overview.shows('❯ pi1');
     await overview.press('q');
     expect(overview.text()).not.toMatch(/❯|quit/);
@@ -95,7 +157,7 @@ describe('the health pane', () => {
 
   test('shows another member if the open one disappears', async () => {
     let health = cluster();
-    const pane = show(<HealthPane source={sourceOf(() => health)} interval={60_000} onQuit={() => {}} />);
+    const pane = draw(<HealthPane source={sourceOf(() => health)} interval={60_000} onQuit={() => {}} />);
     await pane.shows('❯ pi1');
     await pane.press(KEY.up, KEY.enter);
     await pane.shows('3 of 3');
@@ -106,210 +168,139 @@ describe('the health pane', () => {
 
   test('waits for a slow sample instead of taking a second one', async () => {
     const sample = vi.fn(() => new Promise<ClusterHealth>(() => {}));
-    const pane = show(<HealthPane source={{ ...sourceOf(cluster), sample }} interval={10} onQuit={() => {}} />);
+    const pane = draw(<HealthPane source={{ ...sourceOf(cluster), sample }} interval={10} onQuit={() => {}} />);
     await pane.shows('checking every endpoint');
     await pane.press('r', 'r');
     expect(sample).toHaveBeenCalledOnce();
   });
 
-  test('pauses, refreshes, changes its interval, shows details, quits', async () => {
-    const source = livingSource();
-    const onQuit = vi.fn();
-    const { shows, press } = show(<HealthPane source={source} interval={60_000} onQuit={onQuit} />, 100, 30);
-    await shows('3 of 3 up, 1 may fail');
-    expect(source.looks).toBe(1);
-    await press(' ');
-    await shows('paused');
-    await press('r');
-    await vi.waitFor(() => expect(source.looks).toBe(2));
-    await press('-', '-');
-    await shows('every 10 s');
-    await press('+');
-    await shows('every 30 s');
-    await press(KEY.enter);
-    await shows('verified both ways');
-    await press(KEY.escape);
-    await shows('certificates');
-    await press('q');
-    expect(onQuit).toHaveBeenCalledOnce();
-  });
-});
-
-test('the help of a small window can be read to its end', async () => {
-  const source = livingSource();
-  const { shows, press, text } = show(<HealthPane source={source} interval={1000} onQuit={() => {}} />, 60, 12);
-  await shows('3 of 3 up');
-  await press('?');
-  await shows('↓');
-  const first = text();
-  await press(KEY.pageDown);
-  expect(text()).toContain('press any key to go back');
-  expect(text()).not.toBe(first);
-  await press('x');
-  await shows('3 of 3 up');
-});
-
-describe('the doctor key in the health pane', () => {
-  test('is offered only if there is a problem and a doctor is available', async () => {
+  test('offers the doctor only if there is a problem and a doctor is available', async () => {
     const onDiagnose = vi.fn();
     const well = sourceOf(() => fakeHealth([fakeMember('pi1')]));
-    const calm = show(<HealthPane source={well} interval={60_000} onQuit={() => {}} onDiagnose={onDiagnose} />);
+    const calm = openPane({ source: well, onDiagnose });
     await calm.shows('nothing to report');
     await calm.press('d');
     expect(calm.text()).not.toContain('diagnose');
-    const without = show(<HealthPane source={sourceOf(cluster)} interval={60_000} onQuit={() => {}} />);
+    const without = openPane();
     await without.shows('has no vote yet');
     expect(without.text()).not.toContain('diagnose');
     expect(onDiagnose).not.toHaveBeenCalled();
-    const ill = show(
-      <HealthPane source={sourceOf(cluster)} interval={60_000} onQuit={() => {}} onDiagnose={onDiagnose} />,
-    );
+    const ill = openPane({ source: sourceOf(cluster), onDiagnose });
     await ill.shows('d diagnose');
     await ill.press(KEY.enter);
     await ill.shows('d diagnose');
     await ill.press('d');
     expect(onDiagnose).toHaveBeenCalledOnce();
   });
+
+  test('polls at its interval, on r, and not while paused or closed', async () => {
+    const source = livingSource();
+    const pane = openPane({ source, interval: 2000 });
+    await pane.shows('every 2 s');
+    await settle(2000);
+    expect(source.looks).toBe(2);
+    await pane.press(' ');
+    await pane.shows('paused');
+    await settle(4000);
+    await pane.press('r');
+    expect(source.looks).toBe(3);
+    await pane.press(' ', '-', '-');
+    await pane.shows('every 1 s');
+    await settle(1000);
+    expect(source.looks).toBe(4);
+    await pane.press(...'++++++');
+    await pane.shows('every 60 s');
+    pane.close();
+    await settle();
+    await settle(60_000);
+    expect(source.looks).toBe(4);
+  });
 });
 
-describe('the member page', () => {
-  const recorded = [
-    { member: 'pi1', use: 'server', certificate: certificate() },
-    {
-      member: 'pi1',
-      use: 'peer',
-      certificate: certificate({ fingerprint: PRINT.replace('A0', 'EE'), notAfter: NOW - DAY }),
-    },
-    { member: 'pi2', use: 'peer', certificate: certificate({ subject: 'CN=somebody else' }) },
-  ];
-  const page = (
-    cells: number,
-    member = cluster().members[0] ?? fakeMember('pi1'),
-    latencies: (number | undefined)[] = [1, 2, undefined, 4],
-  ) => toTexts(renderMember({ member, latencies, recorded, cells }));
+describe('the table of members', () => {
+  const render = (health: ClusterHealth | undefined, cells = 80): Rows => {
+    const history = new Map([['pi1', [1, 50, 100, undefined, 250, 1, 2, 3, 4, 100]]]);
+    const view = { title: 'homelab', health, history, paused: false, time: '14:02:31', chosen: 0, cells };
+    return [renderHealthTitle(view), renderHealthBody(view)];
+  };
 
-  test.each([60, 80, 120, 200])('shows all details within %i columns', (cells) => {
-    const lines = page(cells);
-    const text = lines.join('\n');
+  test.each(Object.keys(CLUSTERS))('shows %s', (name) => {
+    expect(joinRows(render(CLUSTERS[name]))).toMatchSnapshot();
+  });
+
+  test.each([45, 66, 150])('keeps roles, measurements and problems in %i columns', (cells) => {
+    const text = expectWithin(render(CLUSTERS['each kind of member'], cells), cells);
     for (const part of [
-      'https://pi1.home:2379',
-      '3.5.16',
-      'index 13 295',
-      'term 4',
+      'degraded',
+      'follower',
+      '1.2 ms',
+      '13 295',
       '4.5 MB',
-      '(27 %)',
-      'alarms      none',
-      'min 1.0 ms',
-      'median 2.0 ms',
-      'max 4.0 ms',
-      'of the last 4 samples, 1 failed',
-      'etcd.az1.home',
-      'CN=homelab CA',
-      '0A1B2C',
-      '2026-11-11 14:02 UTC',
-      '312 days left',
-      'signed by  the root',
-      'Peer certificate, as installed',
-      'expired 1 day ago',
-      'for servers and clients',
+      '312 days',
+      '▲ 12 days',
+      'connection refused',
     ])
       expect(text).toContain(part);
-    expect(text).not.toContain('somebody else');
-    // The recorded server certificate is the one that it presents: it stands there once.
-    expect(text).not.toContain('Server certificate, as installed');
-    for (const line of lines) expect(displayWidth(line)).toBeLessThanOrEqual(cells);
   });
 
-  test.each([
-    [120, [PRINT.slice(7)]],
-    [80, [PRINT.slice(7).replaceAll(':', '')]],
-  ])('shows a fingerprint on one line at %i columns', (cells, expected) => {
-    expect(renderFingerprint(PRINT, cells).map((each) => toText(each).replace('SHA-256', '').trim())).toEqual(expected);
-  });
-  test('splits a fingerprint into two halves at 60 columns', () => {
-    expect(renderFingerprint(PRINT, 60).map((each) => toText(each).replace('SHA-256', '').trim().length)).toEqual([
-      32, 32,
-    ]);
+  test('colors states by their severity', () => {
+    const colors = listColours(render(CLUSTERS['each kind of member']));
+    expect(colors).toEqual(expect.arrayContaining(['warn   ▲ degraded', 'warn   ▲ 12 days', 'bad    ✗ down']));
   });
 
-  test('explains alarms and the commands that help', () => {
-    const text = page(80, fakeMember('pi1', {}, { alarms: ['NOSPACE', 'CORRUPT', 'NEW'] })).join('\n');
-    for (const part of ['takes only reads and deletes', 'etcd-wizard defrag', 'hashkv', 'Alarm NEW'])
-      expect(text).toContain(part);
+  test('shows no latency for a member that refuses the connection', () => {
+    const text = joinRows(
+      render(fakeHealth([fakeMember('pi3', DOWN, { reachable: false, error: 'refused', latencyMs: 76.7 })])),
+    );
+    expect(text).toMatch(/pi3 +✗ down +–/);
+    expect(text).not.toContain('76.7');
   });
 
-  test('reports a server certificate that differs from the installed one', () => {
-    const member = fakeMember('pi1', {}, { chain: [certificate({ fingerprint: PRINT.replace('A0', '11') })] });
-    expect(page(80, member).join('\n')).toContain('The member presents a different one');
+  test('shows when precautions last worked', () => {
+    const health = fakeHealth([fakeMember('pi1')], { lastWorkedLines: ['It last saved.', 'It last copied.'] });
+    expect(joinRows(render(health))).toContain('It last saved. It last copied.');
   });
 
-  test('suggests a wrong clock if a certificate is not valid yet', () => {
-    const member = fakeMember('pi1', {}, { chain: [certificate({ notBefore: NOW + DAY })] });
-    expect(page(80, member).join('\n')).toContain('not valid yet: is a clock wrong?');
+  test('escapes control characters from members', () => {
+    const hostile = fakeMember('pi1', { remarks: ['\x1b]0;owned\x07'] });
+    expect(joinRows(render(fakeHealth([hostile])))).toContain('\\x1b]0;owned\\x07');
+  });
+});
+
+describe('the page of a member', () => {
+  const recorded = [
+    { member: 'pi1', use: 'server' as const, certificate: certificate('pi1') },
+    { member: 'pi1', use: 'peer' as const, certificate: certificate('peer', { extendedKeyUsage: undefined }) },
+    { member: 'pi2', use: 'server' as const, certificate: certificate('old', { notAfter: AT - 1 }) },
+    { member: 'pi4', use: 'peer' as const, certificate: certificate('next', { notBefore: AT + 1, dnsNames: [] }) },
+  ];
+
+  const latencies = [[1.2], [41, undefined, 3, 7], [2, 4], [undefined], []];
+
+  const render = (member: MemberHealth, cells = 80) =>
+    renderMember({ member, latencies: latencies[MEMBERS.indexOf(member)] ?? [], recorded, cells });
+
+  test.each(MEMBERS)('shows everything that is known about $name', (member) => {
+    expect(joinRows(render(member))).toMatchSnapshot();
+    for (const cells of [60, 120]) expect(expectWithin(render(member, cells), cells)).toContain(member.url);
+  });
+
+  test('scrolls to its end', async () => {
+    const pane = openPane({ member: 0 });
+    await pane.fits('1 of 3');
+    await pane.press('G');
+    await pane.shows('the root');
+  });
+
+  test('warns if the member presents another certificate than the installed one', () => {
+    const member = fakeMember('pi1', {}, { chain: [certificate('other')] });
+    expect(joinRows(render(member))).toContain('The member presents a different one');
   });
 
   test('escapes control characters from certificates', () => {
-    const member = fakeMember(
-      'pi1',
-      {},
-      { chain: [certificate({ subject: 'CN=\x1b]0;x\x07', dnsNames: ['a\u202eb'] })] },
-    );
-    const text = page(80, member).join('\n');
+    const chain = [certificate('pi1', { subject: 'CN=\x1b]0;x\x07', dnsNames: ['a\u202eb'] })];
+    const text = joinRows(render(fakeMember('pi1', {}, { chain })));
     expect(text).toContain('CN=\\x1b]0;x\\x07');
     expect(text).toContain('a\\u{202e}b');
-  });
-
-  test.each(WINDOWS)('scrolls in a window of $columns x $rows', async ({ columns, rows }) => {
-    const pane = show(
-      <HealthPane source={sourceOf(cluster, recorded)} interval={60_000} onQuit={() => {}} />,
-      columns,
-      rows,
-    );
-    await pane.shows('❯ pi1');
-    await pane.press(KEY.enter);
-    await pane.shows('1 of 3');
-    await pane.press('G');
-    await pane.shows('expired 1 day ago');
-    expectFits(pane, { columns, rows });
-  });
-
-  test('uses only ASCII without Unicode', async () => {
-    const pane = show(
-      <HealthPane source={sourceOf(cluster, recorded)} interval={60_000} onQuit={() => {}} />,
-      80,
-      50,
-      false,
-    );
-    await pane.shows('> pi1');
-    await pane.press(KEY.enter);
-    await pane.shows('Latency');
-    expect(pane.text()).toMatch(/^[\x20-\x7e\n]+$/);
-  });
-});
-
-describe('the latency graph', () => {
-  const rowsOf = (values: (number | undefined)[], cells = 20, rows = 2) =>
-    renderGraph(values, { cells, rows }).map(toText);
-
-  test.each<[string, (number | undefined)[], string[]]>([
-    ['grows with the value', [1, 2, 4, 8], ['   10 ms     ▅', '    0 ms  ▂▃▆█']],
-    ['marks failed samples at the bottom', [5, undefined, 5], ['    5 ms  █ █', '    0 ms  █✗█']],
-    ['keeps tiny values visible', [0.01, 100], ['  100 ms   █', '    0 ms  ▁█']],
-    [
-      'shows only the latest values that fit',
-      Array.from({ length: 30 }, () => 1),
-      ['    1 ms  ██████████', '    0 ms  ██████████'],
-    ],
-  ])('%s', (_what, values, expected) => {
-    expect(rowsOf(values).map((each) => each.trimEnd())).toEqual(expected);
-  });
-
-  test.each([
-    [[3, 1, 2], { min: 1, median: 2, max: 3 }],
-    [[4, undefined, 2], { min: 2, median: 3, max: 4 }],
-    [[undefined], undefined],
-    [[], undefined],
-  ])('summarizes %j as %j', (values, expected) => {
-    expect(summarizeValues(values)).toEqual(expected);
   });
 });

@@ -1,5 +1,9 @@
+/** Which binding a key runs, and which keys the footer lists. */
+
 import { describe, expect, test, vi } from 'vitest';
 import { formatKey, KeyMap, LEVEL, spellKey } from '../../components/keys.tsx';
+import { toText } from '../../components/lines.ts';
+import { renderFooter } from '../../components/widgets/footer.ts';
 import type { Key } from '../../src/terminal/ink.ts';
 
 describe('the key map', () => {
@@ -77,26 +81,15 @@ describe('a key', () => {
   });
 });
 
-test('the key map lists a key once, for the newest layer, and reports each change to its subscribers', () => {
-  const map = new KeyMap();
-  const seen: string[] = [];
-  const versions = new Set([map.version()]);
-  const unsubscribe = map.subscribe(() => {
-    versions.add(map.version());
-    seen.push(`${map.bindings().map(({ hint }) => hint)}`);
-  });
-  const add = (hint: string, ...keys: string[]) =>
-    map.add({ level: LEVEL.screen, modal: false, bindings: [{ keys, hint, run() {} }] });
-  add('old', 'up', 'a');
-  const remove = add('new', 'up', 'b');
-  remove();
-  map.add({
-    level: LEVEL.widget,
-    modal: false,
-    bindings: [{ keys: ['w', 'up'], hint: 'why', run() {} }],
-    text: () => true,
-  });
-  unsubscribe();
-  add('late', 'down');
-  expect([seen, versions.size]).toEqual([['old', 'new', 'old', 'why'], 5]);
+const keys = ['a', 'b', 'c', 'd', '?'].map((key) => ({ keys: [key], hint: `does ${key}`, run: () => undefined }));
+const footer = (columns: number, most: number): string[] =>
+  renderFooter(keys, columns, most).map((each) => toText(each).trim());
+
+test.each([
+  [80, 1, ['a does a   b does b   c does c   d does d   ? does ?']],
+  [30, 2, ['a does a   b does b', 'c does c   ? does ?']],
+  [30, 1, ['a does a   ? does ?']],
+  [12, 1, ['a does a']],
+])('the footer fits the most important keys into %d columns and %d rows', (columns, most, rows) => {
+  expect(footer(columns, most)).toEqual(rows);
 });

@@ -1,18 +1,15 @@
-/** The plan screen: its keys, the changed files, and the return to the wizard's answers. */
+/** The plan screen: its entries, their details, and its keys. */
 
 import { describe, expect, test, vi } from 'vitest';
+import { renderPlan } from '../../components/screens/plan-lines.ts';
 import { PromptScreen } from '../../components/screens/prompt-screen.tsx';
-import { note } from '../../src/plan/finding.ts';
+import { note, stop } from '../../src/plan/finding.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { toDraft } from '../../src/wizard/reducer.ts';
 import type { QuestionId } from '../../src/wizard/types.ts';
-import { type FakeOptions, fakePlan, fakeServices } from '../terminal/fixtures/services.ts';
-import { walk } from '../wizard/walk.ts';
-import { answerQuestions, waitForQuestion } from './answer-questions.ts';
-import { draw, drawApp, expectFits, KEY, WINDOWS } from './draw.tsx';
-
-const RIGHT = '\x1b[C';
-const LEFT = '\x1b[D';
+import { SITUATIONS } from '../plan/situations.ts';
+import { fakePlan } from '../terminal/fixtures/services.ts';
+import { draw, KEY, settle } from './draw.tsx';
+import { expectWithin } from './rows.ts';
 
 function plan(size = { columns: 80, rows: 24 }, onChange?: (to: QuestionId) => void, more: Partial<Plan> = {}) {
   const answer = vi.fn();
@@ -27,6 +24,71 @@ function plan(size = { columns: 80, rows: 24 }, onChange?: (to: QuestionId) => v
 }
 
 describe('the plan screen', () => {
+  test('summarizes a new cluster below its warnings, with every file in the details', async () => {
+    const screen = plan(undefined, () => {});
+    await screen.shows('y do it');
+    await screen.matchesSnapshot('homelab on pi1, pi2 and pi3');
+    await screen.press(KEY.end, KEY.up, 'd');
+    await screen.shows('/etc/etcd/ssl/server-key.pem');
+  });
+
+  test('shows each change of a running cluster, and steps through their details', async () => {
+    const screen = plan(undefined, undefined, { state: 'running' });
+    await screen.matchesSnapshot('Press y to do it');
+    await screen.press(KEY.down, KEY.down, KEY.down, 'd');
+    await screen.matchesSnapshot('private key');
+    await screen.press(KEY.right);
+    await screen.shows('+ETCD_NAME="pi1"');
+    await screen.press(KEY.left, KEY.left);
+    await screen.shows('install etcd from the distribution');
+    await screen.press(KEY.escape);
+    await screen.shows('y do it');
+  });
+
+  test('accepts y only after time to read, also for fifty hosts', async () => {
+    const screen = plan(undefined, undefined, fakePlan(Array.from({ length: 50 }, (_, index) => `host${index}`)));
+    await screen.press('y');
+    expect(screen.answer).not.toHaveBeenCalled();
+    await screen.fits('Press y to do it');
+    await screen.press('y');
+    expect(screen.answer.mock.calls).toEqual([[true]]);
+  });
+
+  test('does not accept a plan with a blocking finding', async () => {
+    const finding = stop('clock-skew', ['pi3'], {
+      what: 'Its clock is 3 h behind.',
+      why: 'Certificates would look not yet valid.',
+      remedy: ['sudo timedatectl set-ntp true'],
+    });
+    const screen = plan(undefined, undefined, { findings: [finding] });
+    await settle(1000);
+    await screen.matchesSnapshot('sudo timedatectl set-ntp true');
+    await screen.press('y', KEY.enter);
+    await screen.shows('back to the plan');
+    expect(screen.answer).not.toHaveBeenCalled();
+  });
+
+  test('says that the hosts have changed since the last plan', async () => {
+    const screen = draw(<PromptScreen prompt={{ kind: 'plan', plan: fakePlan(), changed: true, answer() {} }} />);
+    await screen.shows('the hosts have changed: please review the new plan');
+  });
+
+  test('shows a finding of several hosts once, and counts accepted warnings', async () => {
+    const findings = ['pi1', 'pi2', 'pi3'].map((host) =>
+      note('clock', [host], { what: `The clock of ${host} is slow.`, why: 'It drifts.' }),
+    );
+    const accepted = {
+      ...note('old', [], { what: 'It is old.', why: 'Since long.' }),
+      severity: 'warn',
+      isAccepted: true,
+    } as const;
+    const screen = plan(undefined, undefined, { findings: [...findings, accepted] });
+    await screen.fits('The clock of pi1 is slow.');
+    expect(screen.words()).toContain('The same on pi2 and pi3.');
+    expect(screen.words()).toMatch(/accepted/);
+    expect(screen.text().match(/is slow|It is old/g)).toHaveLength(1);
+  });
+
   test.each(['s', 'n', 'q'])('declines the plan on %s without returning to the answers', async (key) => {
     const onChange = vi.fn();
     const { shows, press, answer } = plan(undefined, onChange);
@@ -123,133 +185,18 @@ describe('the plan screen', () => {
   });
 });
 
-test.each(WINDOWS)('a plan for a running cluster shows every file at $columns x $rows', async (size) => {
-  const drawing = plan(size, undefined, { state: 'running' });
-  await drawing.shows('y do it');
-  for (const words of ['not carried out yet', 'all hosts', '9 files', 'this machine'])
-    expect(drawing.text()).toContain(words);
-  await drawing.press(KEY.down, KEY.down, KEY.down, 'd');
-  await drawing.shows('private key');
-  expect(drawing.text()).toContain('/etc/etcd/ssl/server-key.pem');
-  await drawing.press(RIGHT);
-  await drawing.shows('+ETCD_NAME="pi1"');
-  await drawing.press('l');
-  await drawing.shows('+ETCD_NAME="pi2"');
-  await drawing.press(LEFT, LEFT, LEFT);
-  await drawing.shows('install etcd from the distribution');
-  await drawing.press(KEY.escape);
-  await drawing.shows('y do it');
-  expectFits(drawing, size);
-});
-
-describe.each(WINDOWS)('the plan of a new cluster at $columns x $rows', (size) => {
-  test('is summarized below its warnings, with every file in the details', async () => {
-    const drawing = plan(size, () => {});
-    await drawing.shows('y do it');
-    const text = drawing.text().replace(/\s+/g, ' ');
-    expect(text).toContain('homelab on pi1, pi2 and pi3');
-    const parts = [
-      'the package’s own etcd runs there',
-      'make the certificate authorities',
-      'install etcd from the distribution',
-      'write etcd’s certificates, settings and service 9 files',
-    ];
-    const places = parts.map((part) => text.indexOf(part));
-    expect(places).not.toContain(-1);
-    expect(places).toEqual([...places].sort((one, other) => one - other));
-    expect(text).not.toContain('/etc/etcd/etcd.conf');
-    await drawing.press(KEY.end);
-    await drawing.shows('start etcd together');
-    await drawing.press(KEY.up, 'd');
-    await drawing.shows('/etc/etcd/ssl/server-key.pem');
-    expectFits(drawing, size);
-  });
-
-  test('shows a finding of several hosts once', async () => {
-    const findings = ['pi1', 'pi2', 'pi3'].map((host) =>
-      note('clock', [host], { what: `The clock of ${host} is slow.`, why: 'It drifts.' }),
-    );
-    const drawing = plan(size, () => {}, { findings });
-    await drawing.shows('The clock of pi1 is slow.');
-    expect(drawing.text().replace(/\s+/g, ' ')).toContain('The same on pi2 and pi3.');
-    expect(drawing.text().match(/is slow/g)).toHaveLength(1);
-  });
-});
-
-function app(more: Partial<FakeOptions> = {}) {
-  const draft = toDraft(walk({ name: 'lab', hosts: '10.0.11.1' }, { to: 'review' }));
-  if (draft === undefined) throw new Error('nothing to go on with');
-  const services = fakeServices({ pace: 1, ...more, draft });
-  const saves = vi.spyOn(services, 'saveProfile');
-  const context = services.loadWizardContext;
-  // As soon as it is saved the name is taken, as in the real store.
-  services.loadWizardContext = async () => ({
-    ...(await context()),
-    takenNames: services.saved.map(({ name }) => name),
-  });
-  const drawing = drawApp(services, { start: { start: 'new' } });
-  return { ...drawing, saves, removed: services.removed };
-}
-
-test('the user can return from the plan to the settings, change an answer and plan again', async () => {
-  const screen = app();
-  const { shows, press, text, saves } = screen;
-  await shows('Settings');
-  await press(KEY.enter);
-  await shows('c settings');
-  await press('c');
-  await shows('Settings');
-  expect(text()).toMatch(/Name +lab/);
-  await answerQuestions(screen, {}, 'topology');
-  await press(KEY.down, KEY.enter);
-  // The question that the change adds has a default.
-  expect(await waitForQuestion(screen, 'topology')).toMatchObject({ id: 'review' });
-  expect(text()).toMatch(/Topology +stacked/);
-  await press(KEY.enter);
-  await shows('c settings');
-  expect(saves).toHaveBeenCalledTimes(2);
-  // Its own name is not taken: the profile that was saved before is replaced.
-  expect(saves.mock.calls[1]).toMatchObject([{ name: 'lab', topology: 'stacked' }, { replace: true }]);
-  expect(screen.removed).toEqual([]);
-  await press('s');
-  await shows('lab is saved');
-});
-
-test('renaming a cluster after its plan was seen removes the profile of the former name', async () => {
-  const screen = app();
-  const { shows, press, saves, removed } = screen;
-  await shows('Settings');
-  await press(KEY.enter);
-  await shows('c settings');
-  await press('c');
-  await answerQuestions(screen, { name: 'attic' });
-  expect(removed).toEqual([]);
-  await press(KEY.enter);
-  await shows('c settings');
-  expect(saves).toHaveBeenLastCalledWith(expect.objectContaining({ name: 'attic' }), { replace: false });
-  expect(removed).toEqual(['lab']);
-});
-
-describe('a failed run', () => {
-  test('lets the user change the answers if no action was started', async () => {
-    const { shows, press } = app({ refuse: 'pi1 cannot be reached.' });
-    await shows('Settings');
-    await press(KEY.enter);
-    await shows('pi1 cannot be reached.');
-    await shows('⏎ check again   c settings   esc leave');
-    await press('c');
-    await shows('Settings');
-  });
-
-  test('can be resumed, but not with other answers, after actions were started', async () => {
-    const { shows, press, text } = app({ failOn: 'pi2' });
-    await shows('Settings');
-    await press(KEY.enter);
-    await shows('y do it');
-    await press('y');
-    await shows('⏎ resume');
-    expect(text()).not.toContain('c settings');
-    await press(KEY.enter);
-    await shows('homelab on pi1, pi2 and pi3');
-  });
-});
+test.each(Object.entries(SITUATIONS))(
+  'the plan for %s shows every finding and fits every window',
+  (_situation, makePlan) => {
+    const plan = makePlan();
+    for (const [cells, rows] of [
+      [60, 20],
+      [120, 100],
+    ] as const) {
+      const { stops, warnings, others } = renderPlan(plan, cells, rows);
+      const text = expectWithin([stops, [...warnings, ...others].map(({ lines }) => lines)], cells);
+      for (const { what } of plan.findings) expect(text).toContain(what);
+      expect(others.length).toBeGreaterThan(0);
+    }
+  },
+);

@@ -1,6 +1,6 @@
 /** Runs a hook in a component that shows nothing. */
+
 import { useEffect, useState } from 'react';
-import { onTestFinished } from 'vitest';
 import { draw } from './draw.tsx';
 
 interface Handle<Args, Result> {
@@ -31,7 +31,6 @@ export async function renderHook<Use extends (...args: never[]) => unknown>(hook
   });
   const call = hook as unknown as (...args: Args) => Result;
   const { close, press } = draw(<Hook<Args, Result> useHook={call} first={{ args, done: started }} handle={handle} />);
-  onTestFinished(close);
   await start;
   /** @returns the result after the effects and state changes so far */
   async function read(): Promise<Result> {
@@ -48,14 +47,5 @@ export async function renderHook<Use extends (...args: never[]) => unknown>(hook
       args = next;
       return read();
     },
-  };
-}
-
-/** Calls of a service that end when the test says so. */
-export function holdCalls<Args extends unknown[], Result>() {
-  const calls: { args: Args; resolve(result: Result): void; reject(error: unknown): void }[] = [];
-  return {
-    calls,
-    call: (...args: Args) => new Promise<Result>((resolve, reject) => calls.push({ args, resolve, reject })),
   };
 }

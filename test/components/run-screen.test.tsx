@@ -1,73 +1,36 @@
-/** The run screen: stopping, resuming, the log, and every window size. */
+/** The run screen: stopping, resuming, the clock and the log. */
 
 import { describe, expect, test, vi } from 'vitest';
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import { RunScreen, type RunScreenProps } from '../../components/screens/run-screen.tsx';
 import type { RunResult } from '../../components/services.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
+import type { WindowSize } from '../../src/terminal/ink.ts';
 import { fakePlan } from '../terminal/fixtures/services.ts';
-import { type Drawing, draw, expectFits, KEY, WINDOWS } from './draw.tsx';
-
-interface Played extends Drawing {
-  emit(...events: RunEvent[]): void;
-  end(outcome: RunResult['outcome'], summary?: string[]): void;
-  stop: AbortController;
-  onDone: ReturnType<typeof vi.fn>;
-}
+import { draw, holdCalls, KEY, settle } from './draw.tsx';
 
 /** A run that does what the test says. */
-function play(size = { columns: 80, rows: 24 }, more: Partial<RunScreenProps> = {}): Played {
-  const stop = new AbortController();
-  const onDone = vi.fn();
-  let emitEvent: (event: RunEvent) => void = () => {};
-  let ended: (result: RunResult) => void = () => {};
-  const drawing = draw(
-    <RunScreen
-      title="homelab"
-      prompts={new PromptQueue()}
-      stop={stop}
-      onDone={onDone}
-      start={(emit) => {
-        emitEvent = emit;
-        return new Promise((resolve) => {
-          ended = resolve;
-        });
-      }}
-      {...more}
-    />,
-    size,
-  );
-  return {
-    ...drawing,
-    stop,
-    onDone,
-    emit: (...events) => {
-      for (const event of events) emitEvent(event);
-    },
-    end: (outcome, summary = []) => {
-      emitEvent({ type: 'finished', outcome, elapsedMs: 1, summary });
-      ended({ outcome, summary });
-    },
+async function startRun(size?: WindowSize, more: Partial<RunScreenProps> = {}) {
+  const { calls, call } = holdCalls<Parameters<RunScreenProps['start']>, RunResult>();
+  const props = { prompts: new PromptQueue(), stop: new AbortController(), onDone: vi.fn() };
+  const screen = draw(<RunScreen title="homelab" start={call} {...props} {...more} />, size);
+  const emit = (...events: RunEvent[]) => {
+    for (const event of events) calls[0]?.args[0](event);
   };
+  const end = (outcome: RunResult['outcome'], summary: string[] = []) => {
+    emit({ type: 'finished', outcome, elapsedMs: 1, summary });
+    calls[0]?.resolve({ outcome, summary });
+  };
+  await settle();
+  emit(
+    { type: 'plan', plan: fakePlan() },
+    { type: 'action', id: 'start:pi1', host: 'pi1', kind: 'start', state: 'started' },
+  );
+  await screen.shows('start etcd');
+  return { ...screen, ...props, emit, end };
 }
 
-const started = (host: string): RunEvent => ({
-  type: 'action',
-  id: `start:${host}`,
-  host,
-  kind: 'start',
-  state: 'started',
-});
-const command = (host: string, line: string): RunEvent => ({ type: 'log', host, stream: 'command', line });
 const printed = (host: string, line: string): RunEvent => ({ type: 'log', host, stream: 'stdout', line });
-
-async function startRun(size?: { columns: number; rows: number }, more?: Partial<RunScreenProps>): Promise<Played> {
-  const run = play(size, more);
-  await run.press();
-  run.emit({ type: 'plan', plan: fakePlan() }, started('pi1'), command('pi1', 'systemctl start etcd'));
-  await run.shows('c stop cleanly');
-  return run;
-}
 
 describe('the run screen', () => {
   test('stops the run on c without asking and explains what happens', async () => {
@@ -103,6 +66,43 @@ describe('the run screen', () => {
     expect(run.text()).not.toContain('Stop cleanly?');
     await run.press('q');
     expect(run.onDone).toHaveBeenCalled();
+  });
+
+  test('keeps a failure and the stop prompt visible in every window', async () => {
+    const run = await startRun();
+    run.emit(
+      { type: 'waiting', host: 'pi3', reason: `waiting for a leader: ${'pi9 and '.repeat(9)}pi10` },
+      { type: 'action', id: 'start:pi2', host: 'pi2', kind: 'start', state: 'failed', detail: 'etcd did not start.' },
+    );
+    await run.fits('etcd did not start.');
+    await run.press('q');
+    await run.matchesSnapshot('Stop cleanly?');
+  });
+
+  test('stops its clock while the user is asked, and after the end', async () => {
+    const run = await startRun();
+    await settle(5000);
+    void run.prompts.interaction.typeName('lab', 'It works.');
+    await run.shows('It works.');
+    await settle(60_000);
+    run.prompts.declineAll();
+    await run.shows('stop cleanly');
+    await settle(2000);
+    run.end('healthy');
+    await run.shows('continue');
+    await settle(9000);
+    await run.press('l', 'l');
+    expect(run.text()).toContain('0:07');
+  });
+
+  test.each([true, false])('closes on a signal only if the run has ended: %s', async (hasEnded) => {
+    const run = await startRun();
+    if (hasEnded) run.end('healthy');
+    await run.shows(hasEnded ? 'continue' : 'stop cleanly');
+    await settle();
+    run.stop.abort();
+    await settle();
+    expect(run.onDone).toHaveBeenCalledTimes(hasEnded ? 1 : 0);
   });
 });
 
@@ -183,29 +183,4 @@ describe('the run log', () => {
     run.end('interrupted');
     await run.shows('stopped; what is done stays');
   });
-});
-
-test.each(WINDOWS)('the run screen fits $columns x $rows and keeps failures and prompts visible', async (size) => {
-  const run = await startRun(size);
-  run.emit(
-    ...['pi1', 'pi2', 'pi3'].map(
-      (host): RunEvent => ({ type: 'waiting', host, reason: `waiting for a leader: ${'pi9 and '.repeat(9)}pi10` }),
-    ),
-    ...Array.from({ length: 60 }, (_, index) => printed('pi2', `${'long '.repeat(80)}${index}`)),
-    { type: 'action', id: 'start:pi2', host: 'pi2', kind: 'start', state: 'failed', detail: 'etcd did not start.' },
-  );
-  await run.shows('etcd did not start.');
-  await run.shows('waiting for a leader');
-  await run.press('q');
-  await run.shows('Stop cleanly?');
-  await run.press('n', 'l');
-  await run.shows('l hosts');
-  run.end(
-    'failed',
-    Array.from({ length: 40 }, (_, index) => `  etcd-wizard command number ${index}`),
-  );
-  await run.shows('run failed');
-  await run.press('l');
-  await run.shows('⏎ leave');
-  expectFits(run, size);
 });

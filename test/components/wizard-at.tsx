@@ -1,27 +1,31 @@
-/** The wizard at one of its questions, as a draft leads there, in a window that closes after the test. */
-import type { ReactNode } from 'react';
+/** Opens the wizard at one of its questions, from a draft. */
+
 import { vi } from 'vitest';
 import { PromptQueue } from '../../components/prompt-queue.ts';
 import { Wizard } from '../../components/screens/wizard/wizard.tsx';
 import { startWizard, toDraft } from '../../src/wizard/reducer.ts';
 import { listAskedQuestions } from '../../src/wizard/sequence.ts';
-import type { Answers, QuestionId } from '../../src/wizard/types.ts';
+import type { Answers, HostAnswer, QuestionId, WizardDraft } from '../../src/wizard/types.ts';
 import { type FakeOptions, fakeServices } from '../terminal/fixtures/services.ts';
-import { type Drawing, draw } from './draw.tsx';
+import { draw } from './draw.tsx';
 
-const HOSTS = ['10.0.11.1', '10.0.21.1', '10.0.31.1'].map((address, index) => ({
-  name: `pi${index + 1}`,
+export const host = (name: string, address: string, more: Partial<HostAnswer> = {}): HostAnswer => ({
+  name,
   address,
   dnsNames: [],
   ssh: { user: 'pi' },
-}));
+  ...more,
+});
+
+export const HOSTS = [host('pi1', '10.0.11.1'), host('pi2', '10.0.21.2'), host('pi3', '10.0.31.4')];
+
 /** What is answered before the question for the CA. */
 export const LAB: Answers = {
   name: 'lab',
   topology: 'external',
   runtime: 'auto',
   consumers: ['etcdctl'],
-  hosts: HOSTS,
+  hosts: [1, 2, 3].map((number) => host(`pi${number}`, `10.0.${number}1.1`)),
   addressing: 'ip',
 };
 
@@ -60,5 +64,23 @@ export function wizardAt(
   return { services, onSaved, tree, answers: before.answers };
 }
 
-export const show = (tree: ReactNode, size = { columns: 80, rows: 24 }, unicode = true): Drawing =>
-  draw(tree, size, unicode);
+/** The wizard at a question, with only a name and these hosts answered. `state` returns its latest draft. */
+export function drawWithHosts(
+  current: QuestionId,
+  hosts: HostAnswer[],
+  options: Partial<FakeOptions> = {},
+  answers: Answers = {},
+) {
+  const draft: WizardDraft = {
+    version: 1,
+    current,
+    answers: { name: 'lab', hosts, ...answers },
+    answered: ['name'],
+    typed: {},
+  };
+  const services = fakeServices({ pace: 1, draft, ...options });
+  const screen = draw(
+    <Wizard services={services} prompts={new PromptQueue()} onCancel={() => {}} onSaved={() => {}} />,
+  );
+  return { ...screen, services, state: () => services.drafts.at(-1) as WizardDraft };
+}

@@ -1,7 +1,12 @@
-/** What a run without a terminal says to each question that no flag has answered. */
+/** A run without a terminal: what flags answer, and what it says to each question that none has answered. */
+
 import { expect, it } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { REFUSE_PROMPTS } from '../../src/frontends/headless.ts';
+import type { Secrets } from '../../src/frontends/io.ts';
+import { createInteraction } from '../../src/frontends/run.ts';
+import type { Interaction } from '../../src/plan/interaction.ts';
+import { fakePlan } from '../terminal/fixtures/services.ts';
 
 const KINDS = [
   ...(['sudo-password', 'ssh-password', 'keyboard-interactive', 'key-passphrase', 'ca-passphrase'] as const),
@@ -14,7 +19,7 @@ const secret = (kind: (typeof KINDS)[number], retry: boolean) =>
 
 it('names the flag or variable that answers it', async () => {
   const asked: Readonly<Record<string, () => Promise<unknown>>> = {
-    plan: () => REFUSE_PROMPTS.acceptPlan({} as never, false),
+    plan: () => REFUSE_PROMPTS.acceptPlan(fakePlan(), false),
     name: () => REFUSE_PROMPTS.typeName('lab', ''),
     'host key': () => REFUSE_PROMPTS.acceptHostKey(key),
     credentials: () => REFUSE_PROMPTS.sendCredentials(target),
@@ -29,4 +34,40 @@ it('names the flag or variable that answers it', async () => {
     shown.push(`=== ${name}: exit ${error.exitCode}`, error.message, ...[error.why ?? []].flat(), ...error.next, '');
   }
   await expect(shown.join('\n')).toMatchFileSnapshot('headless.txt');
+});
+
+const FLAGS = { plain: true, json: false, yes: false, color: false, verbose: false };
+const { signal } = new AbortController();
+
+const answer = (yes: boolean, secrets: Secrets = {}) =>
+  createInteraction({
+    stdin: process.stdin,
+    stderr: process.stderr,
+    environment: {},
+    interactive: false,
+    signal,
+    secrets,
+    flags: { ...FLAGS, yes },
+  });
+
+const ask = (kind: Parameters<Interaction['secret']>[0]['kind'], retry = false) => ({
+  id: 'x',
+  kind,
+  prompt: 'pi1 asks',
+  retry,
+});
+
+it('accepts the plan with --yes, but no unknown host key', async () => {
+  const interaction = await answer(true);
+  expect(await interaction.acceptPlan(fakePlan(), false)).toBe(true);
+  await expect(interaction.acceptHostKey(key)).rejects.toMatchObject({ exitCode: 64 });
+  await expect((await answer(false)).acceptPlan(fakePlan(), false)).rejects.toMatchObject({ exitCode: 64 });
+});
+
+it('uses a secret once and reports its rejection without printing it', async () => {
+  const given = await answer(true, { sudoPassword: 'hunter2' });
+  expect(await given.secret(ask('sudo-password'))).toBe('hunter2');
+  const refused = await given.secret(ask('sudo-password', true)).catch((error: WizardError) => error);
+  expect(refused).toMatchObject({ code: 'privilege', message: 'The sudo password was refused.' });
+  expect(JSON.stringify(refused)).not.toContain('hunter2');
 });

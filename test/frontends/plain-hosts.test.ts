@@ -1,7 +1,39 @@
 /** Hosts and certificate names in plain-text mode: the exact lines that a user reads and types. */
-import { expect, it } from 'vitest';
+
+import { expect, it, vi } from 'vitest';
 import { askWizardQuestions } from '../../src/frontends/plain/wizard.ts';
 import { answerByQuestion, scripted, WIZARD, walkWizard } from './scripted.ts';
+
+const found = (name: string, address: string, more: object = {}) => ({
+  from: '~/.ssh/config',
+  host: { name, address, dnsNames: [], ssh: {} },
+  ...more,
+});
+
+it('hosts are added, edited field by field, moved and removed', async () => {
+  const { text } = await walkWizard({
+    hosts: [
+      ...['', '?', 'x 1', 'pi@10.0.0.1 zone=a', '10.0.0.1', '10.0.0.2 10.0.0.3', 't 9', 'u 1', 'u 3', 'x 1'],
+      // Every field of the first host: a mistake and its correction, what stays, what is cleared.
+      ...['e 1', 'a b', 'attic', '10.0.0.7', 'root@10.0.0.7', 'attic.home', '-', 'e 2', '', '<', ''],
+    ],
+  });
+  await expect(`${text}\n`).toMatchFileSnapshot('plain-hosts-edited.txt');
+});
+
+it('hosts are imported by their numbers, and not offered twice', async () => {
+  const hosts = [
+    found('attic', '10.0.0.1', { model: 'Raspberry Pi 4' }),
+    found('', '10.0.0.2', { through: 'bastion' }),
+    found('cellar', '10.0.0.3'),
+  ];
+  const { text } = await walkWizard(
+    { hosts: ['i', '', 'i', '<', 'i', '0', 'i', '1 4', 'i', '1, 2', 'i', '1', 'i', ''] },
+    { findImportableHosts: async () => ({ hosts, warnings: ['One entry is hashed.'] }) },
+  );
+  const asked = text.slice(text.indexOf('host 1> '), text.lastIndexOf('host 4> '));
+  await expect(`${asked}\n`).toMatchFileSnapshot('plain-hosts-imported.txt');
+});
 
 it('the plain wizard imports hosts by number, resolves names, sets zones, repeats tests and moves hosts', async () => {
   const testedHosts: string[] = [];
@@ -109,4 +141,26 @@ it('the plain wizard asks for another user of the hosts that refuse the login, u
   expect(tried.map((each) => each.split('@')[0])).toEqual(['root', 'root', 'pi', 'admin', 'admin', 'pi', 'pi']);
   expect(profile.hosts.map(({ ssh }) => ssh)).toEqual([{ user: 'pi', port: 2222 }, { user: 'pi' }, { user: 'pi' }]);
   expect(text).toContain('Another user for pi1 and pi2, or Enter to go on> ');
+});
+
+const hosts = '10.0.11.1';
+
+it('the other lines of a pasted list are read as hosts', async () => {
+  const { prompter } = scripted(answerByQuestion({ hosts: '[etcd]' }));
+  prompter.takePasted = () => ['pi1 ansible_host=10.0.11.1', 'pi2 ansible_host=10.0.21.1'];
+  expect((await askWizardQuestions(prompter, WIZARD))?.hosts?.map(({ name }) => name)).toEqual(['pi1', 'pi2']);
+});
+
+it('a host that refuses the login stays in the list, and can be edited', async () => {
+  const probeHost = vi.fn(async () => ({ lines: [], refusesLogin: true }));
+  const { profile, answered } = await walkWizard({ hosts: [hosts, '', 'e 1', '?', 'attic', '<'] }, { probeHost });
+  expect([profile.hosts[0]?.name, probeHost.mock.calls.length]).toEqual(['attic', 1]);
+  expect(answered.map(({ prompt }) => prompt).filter((each) => /^( {2}|Another)/.test(each))).toMatchInlineSnapshot(`
+    [
+      "Another user for pi1, or Enter to go on> ",
+      "  name [pi1]> ",
+      "  name [pi1]> ",
+      "  address [10.0.11.1]> ",
+    ]
+  `);
 });

@@ -1,17 +1,15 @@
+/** Errors, run events and health as plain text. */
+
 import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { createEventPrinter } from '../../src/frontends/event-printer.ts';
 import { formatJsonLine, toEventJson } from '../../src/frontends/headless.ts';
-import type { Secrets } from '../../src/frontends/io.ts';
-import { createInteraction } from '../../src/frontends/run.ts';
 import { formatError, formatEvent, formatHealth } from '../../src/frontends/text.ts';
 import type { ClusterHealth, MemberHealth } from '../../src/health/types.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
-import type { Interaction } from '../../src/plan/interaction.ts';
 import { formatDuration } from '../../src/terminal/units.ts';
 
 const FLAGS = { plain: true, json: false, yes: false, color: false, verbose: false };
-const { signal } = new AbortController();
 const HOSTILE = '\x1b]0;owned\x07\x1b[2J\u202e';
 
 describe('plain-text output', () => {
@@ -207,73 +205,5 @@ describe('formatHealth', () => {
       '▲ pi3: expired',
       '▲ versions differ',
     ]);
-  });
-});
-
-describe('a non-interactive run', () => {
-  const plan = {
-    cluster: 'lab',
-    state: 'new',
-    findings: [],
-    actions: [],
-    resolved: { token: 't', versions: {} },
-  } as const;
-  const key = { host: 'pi1', address: '10.0.0.1:22', type: 'ssh-ed25519', fingerprint: 'SHA256:abc' };
-  const answer = (yes: boolean, secrets: Secrets = {}) =>
-    createInteraction({
-      stdin: process.stdin,
-      stderr: process.stderr,
-      environment: {},
-      interactive: false,
-      signal,
-      secrets,
-      flags: { ...FLAGS, yes },
-    });
-  const ask = (kind: Parameters<Interaction['secret']>[0]['kind'], retry = false) => ({
-    id: 'x',
-    kind,
-    prompt: 'pi1 asks',
-    retry,
-  });
-
-  it('accepts the plan with --yes and otherwise fails naming the flag', async () => {
-    expect(await (await answer(true)).acceptPlan({ ...plan, findings: [], actions: [] }, false)).toBe(true);
-    await expect((await answer(false)).acceptPlan({ ...plan, findings: [], actions: [] }, false)).rejects.toMatchObject(
-      {
-        code: 'no-terminal',
-        exitCode: 64,
-        next: expect.arrayContaining(['--yes']),
-      },
-    );
-  });
-
-  it('rejects an unknown host key, naming its fingerprint and the flag that accepts it', async () => {
-    await expect((await answer(true)).acceptHostKey(key)).rejects.toMatchObject({
-      exitCode: 64,
-      why: expect.stringContaining('SHA256:abc'),
-      next: expect.arrayContaining(['--accept-new-host-keys']),
-    });
-  });
-
-  it.each([
-    ['sudo-password', '--sudo-password-file FILE'],
-    ['ssh-password', '--ssh-password-file FILE'],
-    ['keyboard-interactive', '--ssh-password-file FILE'],
-    ['ca-passphrase', '--ca-passphrase-file FILE'],
-    ['p12-password', '--p12-password-file FILE'],
-    ['key-passphrase', 'ssh-add, so that the agent holds the key'],
-  ] as const)('fails when it needs a %s and suggests %s', async (kind, flag) => {
-    await expect((await answer(true)).secret(ask(kind))).rejects.toMatchObject({
-      exitCode: 64,
-      next: expect.arrayContaining([flag]),
-    });
-  });
-
-  it('uses a secret once and reports its rejection without printing it', async () => {
-    const given = await answer(true, { sudoPassword: 'hunter2' });
-    expect(await given.secret(ask('sudo-password'))).toBe('hunter2');
-    const refused = await given.secret(ask('sudo-password', true)).catch((error: WizardError) => error);
-    expect(refused).toMatchObject({ code: 'privilege', message: 'The sudo password was refused.' });
-    expect(JSON.stringify(refused)).not.toContain('hunter2');
   });
 });

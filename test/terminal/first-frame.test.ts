@@ -17,12 +17,15 @@ test('the Ink screens import no heavy package and no module that can load later'
     platform: 'node',
     format: 'esm',
     jsx: 'automatic',
-    // The second one is loaded when somebody pastes a list that is YAML.
-    external: ['react-devtools-core', './documents.ts'],
+    // Loaded when the user pastes a list that is YAML.
+    external: ['./documents.ts'],
+    packages: 'external',
     logLevel: 'silent',
   });
   const packages = new Set(
-    Object.keys(metafile.inputs).flatMap((path) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []),
+    Object.values(metafile.outputs).flatMap(({ imports }) =>
+      imports.map(({ path }) => /^(@[^/]+\/)?[^/]+/.exec(path)?.[0]),
+    ),
   );
   expect([...packages]).toContain('ink');
   for (const heavy of ['ssh2', 'node-forge', 'zod', '@inquirer/prompts', 'conf', 'commander', 'yaml'])
@@ -65,10 +68,10 @@ test('Ink is imported only after the terminal has been prepared', async () => {
     platform: 'node',
     format: 'esm',
     jsx: 'automatic',
-    external: ['react-devtools-core'],
+    packages: 'external',
     logLevel: 'silent',
   });
   const first = Object.values(metafile.outputs).find((output) => output.entryPoint === 'src/frontends/ink/open.ts');
-  expect(Object.keys(first?.inputs ?? {}).filter((path) => path.includes('node_modules'))).toEqual([]);
+  expect(first?.imports.filter(({ external, path }) => external && !path.startsWith('node:'))).toEqual([]);
   expect(first?.imports.filter((each) => each.kind === 'dynamic-import').length).toBeGreaterThan(0);
 });

@@ -1,10 +1,11 @@
 /** How often a screen is redrawn: what moves by itself waits for the refresh, what a person does is answered at once. */
 import { EventEmitter } from 'node:events';
 import { type ReactNode, useLayoutEffect, useState } from 'react';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { detectCapabilities } from '../../src/terminal/capabilities.ts';
 import { Text, useKeys, useTicker } from '../../src/terminal/ink.ts';
 import { type RunningApp, renderApp } from '../../src/terminal/render.ts';
+import { settle, waitFor } from '../components/draw.tsx';
 
 class Tty extends EventEmitter {
   readonly isTTY = true;
@@ -31,7 +32,16 @@ function Moving() {
 }
 
 let app: RunningApp | undefined;
-afterEach(() => app?.close());
+beforeEach(
+  () =>
+    void vi.useFakeTimers({
+      toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date', 'performance'],
+    }),
+);
+afterEach(async () => {
+  await app?.close();
+  vi.useRealTimers();
+});
 
 function start(refresh?: number, tree: ReactNode = <Moving />) {
   const [stdin, stdout] = [new Tty(), new Tty()];
@@ -40,8 +50,7 @@ function start(refresh?: number, tree: ReactNode = <Moving />) {
   return { stdin, stdout };
 }
 /** Only what changed is written, so the parts of a frame come by themselves. */
-const expectOutput = (stdout: Tty, wanted: RegExp) =>
-  vi.waitFor(() => expect(stdout.written).toMatch(wanted), { timeout: 5000 });
+const expectOutput = (stdout: Tty, wanted: RegExp) => waitFor(() => expect(stdout.written).toMatch(wanted));
 
 function Settling() {
   const [keys, setKeys] = useState('of the screen before');
@@ -66,12 +75,12 @@ test('with --refresh an animation waits, while a key or a new window size redraw
   const { stdin, stdout } = start(3600);
   await expectOutput(stdout, /ticks=0 keys=0/);
   stdout.written = '';
-  await new Promise((resolve) => setTimeout(resolve, 800));
+  await settle(800);
   expect(stdout.written).toBe('');
   stdin.emit('data', 'a');
   await expectOutput(stdout, /keys=1/);
   // Its answer has drawn what had moved meanwhile; from here on it waits again.
-  await new Promise((resolve) => setTimeout(resolve, 300));
+  await settle(300);
   stdout.written = '';
   stdout.columns = 50;
   stdout.emit('resize');

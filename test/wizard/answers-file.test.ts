@@ -1,4 +1,5 @@
 /** Preset answers from flags or a file: accepted values, reported problems, open questions. */
+
 import { describe, expect, it } from 'vitest';
 import { fillWizard, toFilledDraft } from '../../src/wizard/answers-file.ts';
 import { ANSWERABLE_QUESTIONS, parsePresetAnswers, toFlagName } from '../../src/wizard/preset-answers.ts';
@@ -234,4 +235,17 @@ it('every answerable question has a unique flag', () => {
   const flags = ANSWERABLE_QUESTIONS.map(({ id }) => toFlagName(id));
   expect(new Set(flags).size).toBe(flags.length);
   expect(flags.filter((flag) => !/^[a-z]+(-[a-z]+)*$/.test(flag))).toEqual([]);
+});
+
+it.each<[given: Record<string, unknown>, where: string]>([
+  [{ hosts: THREE, addressing: 'dns', names: 'a.home' }, 'names'],
+  [{ hosts: THREE, addressing: 'dns', names: { pi1: { a: 1 }, pi2: 'no_name!' } }, 'names'],
+  [{ hosts: 7 }, 'hosts'],
+  [{ hosts: [{ address: '10.0.11.1', ssh: 'pi@10.0.11.1' }] }, 'hosts[0].ssh'],
+  [{ hosts: [{ address: '10.0.11.1', ssh: { password: 'hunter2' } }] }, 'hosts[0].ssh'],
+  [{ hosts: [{ address: '10.0.11.1', name: { a: 1 } }] }, 'hosts[0].name'],
+])('the malformed answers %j are reported at %s', async (given, where) => {
+  const { wrong } = await fill(given);
+  expect(wrong[0]?.slice(0, where.length)).toBe(where);
+  expect(wrong.join()).not.toContain('hunter2');
 });

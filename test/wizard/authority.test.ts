@@ -2,16 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { parseProfile } from '../../src/profile/parse.ts';
-import { QUESTIONS } from '../../src/wizard/questions.ts';
-import {
-  getFieldText,
-  getMessage,
-  getQuestion,
-  listReviewRows,
-  reduce,
-  startWizard,
-  toDraft,
-} from '../../src/wizard/reducer.ts';
+import { getFieldText, getMessage, getQuestion, reduce, startWizard, toDraft } from '../../src/wizard/reducer.ts';
 import { listHints } from '../../src/wizard/review.ts';
 import { listAskedQuestions } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
@@ -131,44 +122,4 @@ describe('the wizard after a changed CA answer', () => {
     const { certificates } = buildProfile({ ...own.answers, vaultAddress: 'https://v', validityDays: 30 });
     expect(certificates).toEqual({ validityDays: 30 });
   });
-});
-
-describe('the review of the CA answers', () => {
-  it.each([
-    ['existing CA, external signing', /The run writes certificate requests and waits/],
-    ['Vault, default answers', /certificate of this mount’s CA can read and change/],
-    ['Vault, plain HTTP, AppRole and one role', /without TLS/],
-    ['Vault, not set up yet', /etcd-wizard vault prepare lab, then etcd-wizard replay lab/],
-  ])('shows a hint for %s', (scenario, hint) => {
-    const { answers } = playScenario(scenario);
-    expect(listHints(answers).map(({ text }) => text)).toContainEqual(expect.stringMatching(hint));
-  });
-
-  it('has a row for every answer but none for the CA check', () => {
-    const rows = listReviewRows(playScenario('Vault, every option'));
-    const ids = QUESTIONS.filter(({ step }) => step === 'authority').map(({ id }) => id);
-    expect(rows.filter(({ id }) => ids.includes(id)).map(({ label, value }) => `${label}: ${value}`)).toEqual([
-      'CA: Vault',
-      'Vault: https://vault.home',
-      'Vault’s CA: ~/vault ca.pem',
-      'Namespace: home/lab',
-      'Vault is: ready',
-      'Login: user and password',
-      'Login at: people',
-      'User: u-{host}',
-      'Mount: pki_int',
-      'Roles: other names',
-      'Role, server: s-{host}',
-      'Role, peer: p',
-      'Role, client: c',
-      'Mount signs: no, only for etcd',
-    ]);
-  });
-});
-
-it('says that the address of Vault comes from the environment', () => {
-  const { echo } = QUESTIONS.find(({ id }) => id === 'vaultAddress') ?? {};
-  const context = { takenNames: [], vaultAddress: 'https://vault.home:8200' };
-  expect(echo?.('https://vault.home:8200', 0, context)).toBe('from VAULT_ADDR');
-  expect(echo?.('https://other.home:8200', 0, context)).toBeUndefined();
 });

@@ -1,4 +1,5 @@
 /** Converting a profile to wizard answers and back, and cloning a profile. */
+
 import { describe, expect, it } from 'vitest';
 import { parseProfile } from '../../src/profile/parse.ts';
 import type { ProfileFile } from '../../src/profile/schema.ts';

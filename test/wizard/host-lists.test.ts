@@ -1,4 +1,5 @@
-/** Hosts as people type and copy them, and what is no list of hosts. All samples are invented. */
+/** Hosts as users type and copy them, and what is no list of hosts. All samples are invented. */
+
 import { describe, expect, it } from 'vitest';
 import { findUnresolvedNames, parseHosts } from '../../src/wizard/host-lines.ts';
 import { readListOrDocument } from '../../src/wizard/host-lists/read.ts';
@@ -158,5 +159,54 @@ describe('what is no list of hosts', () => {
 
   it('looks up no name while another entry is no host', () => {
     expect(findUnresolvedNames('pi1.home\nhunter2\nPa$$word', [])).toEqual([]);
+  });
+});
+
+describe('the readers of host lists', () => {
+  /** The same numbers at every run: mulberry32. */
+  const createRandom = (seed: number) => () => {
+    seed = (seed + 0x6d2b79f5) | 0;
+    let mixed = Math.imul(seed ^ (seed >>> 15), 1 | seed);
+    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
+    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
+  };
+
+  const random = createRandom(15);
+  const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;
+
+  it('never fail, and never quote a word that they refuse', async () => {
+    const pieces = [
+      ...'\n\n\t ;,|=:@[]{}#"',
+      '- ',
+      'hunter2!',
+      '10.0.0.1',
+      'etcd',
+      '[etcd]',
+      'ansible_host=',
+      'Name',
+      'IP',
+      '$',
+    ];
+    for (let round = 0; round < 400; round++) {
+      const text = Array.from({ length: 12 }, () => pick(pieces)).join('');
+      const { problem = '' } = await read(text);
+      expect(problem, text).not.toMatch(/hunter2/);
+    }
+  });
+
+  it('take time in proportion to the length of a list', async () => {
+    const mixed = 'a b,c;d\t10.0.0.1 "x" [y] z: '.repeat(1_500);
+    for (const text of [
+      mixed,
+      mixed.replace(/ /g, '\n'),
+      '"'.repeat(100_000),
+      ' '.repeat(100_000),
+      '{['.repeat(50_000),
+    ]) {
+      const start = process.cpuUsage();
+      await read(text);
+      // Each takes 0.2 s; anything quadratic takes minutes.
+      expect(process.cpuUsage(start).user).toBeLessThan(5_000_000);
+    }
   });
 });

@@ -1,15 +1,12 @@
+/** Hosts as they are typed, edited and resolved. */
+
 import { describe, expect, it } from 'vitest';
 import { findUnresolvedNames, parseHosts } from '../../src/wizard/host-lines.ts';
-import { editHost, formatHost, formatHostField } from '../../src/wizard/hosts.ts';
-import type { HostAnswer } from '../../src/wizard/types.ts';
+import { editHost, formatHost, formatHostField, validateSsh } from '../../src/wizard/hosts.ts';
+import { getMessage, reduce, startWizard } from '../../src/wizard/reducer.ts';
+import type { HostAnswer, WizardAction } from '../../src/wizard/types.ts';
+import { host } from './walk.ts';
 
-const host = (name: string, address: string, more: Partial<HostAnswer> = {}): HostAnswer => ({
-  name,
-  address,
-  dnsNames: [],
-  ssh: {},
-  ...more,
-});
 const messages = (text: string, existing: HostAnswer[] = []) =>
   parseHosts(text, existing).failed.map(({ message }) => message);
 
@@ -168,4 +165,45 @@ describe('resolving host names', () => {
   ])('rejects a name that resolves to %j', (addresses, message) => {
     expect(parseHosts('pi1.home', [], { 'pi1.home': addresses }).failed).toEqual([{ line: 'pi1.home', message }]);
   });
+});
+
+describe('the host field', () => {
+  const hostsNow = (actions: WizardAction[]) => actions.reduce(reduce, { ...startWizard(), current: 'hosts' as const });
+
+  it('adds valid lines and keeps invalid ones for correction', () => {
+    const state = hostsNow([{ type: 'addHosts', text: '10.0.0.1\n10.0.0.999\n10.0.0.2\n!?\n' }]);
+    expect(state.answers.hosts?.map(({ address }) => address)).toEqual(['10.0.0.1', '10.0.0.2']);
+    expect(state.typed.hosts).toBe('10.0.0.999, !?');
+    expect(getMessage(state)).toBe(
+      'Line 2: this is not an IPv4 address: four numbers from 0 to 255. 1 more waits in the line.',
+    );
+  });
+
+  it('reports overlong input and control characters briefly and keeps the text', () => {
+    const long = hostsNow([{ type: 'type', text: 'x'.repeat(10_000) }]);
+    expect(getMessage(long)).toMatch(/too long for a host/);
+    expect(long.typed.hosts).toHaveLength(10_000);
+    expect(getMessage(hostsNow([{ type: 'type', text: '10.0.0.1\x1b[2J' }]))).toMatch(/control or invisible/);
+  });
+
+  it('keeps text typed during name resolution after the rejected names', () => {
+    const state = hostsNow([
+      { type: 'type', text: 'a.home, b.home 10.' },
+      { type: 'addHosts', text: 'a.home, b.home', resolved: { 'a.home': ['10.0.0.1'], 'b.home': [] } },
+    ]);
+    expect(state.answers.hosts?.map(({ name }) => name)).toEqual(['a']);
+    expect(state.typed.hosts).toBe('b.home, 10.');
+  });
+});
+
+it('the host field says which lines of a table it left out', () => {
+  const add = (text: string) => reduce(startWizard(), { type: 'addHosts', text });
+  expect(add('name;ip\npi1;10.0.0.1\nTotal;1').notice).toBe('Left out because they are unclear or no hosts: line 3.');
+  expect(add('name;ip\na;10.0.0.300\nb;10.0.0.301').error).toBe(
+    'Line 2: this is not an IPv4 address: four numbers from 0 to 255.',
+  );
+});
+
+it.each([{ host: '-v' }, { identityFile: '-v' }, { jump: 'a\u0007' }])('the SSH settings %j are rejected', (ssh) => {
+  expect(validateSsh(ssh)).toBe('This SSH setting is not allowed here.');
 });

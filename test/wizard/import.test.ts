@@ -1,15 +1,10 @@
 /** Hosts that this computer knows, as suggestions while the user types. */
-import { expect, it } from 'vitest';
+
+import { describe, expect, it } from 'vitest';
 import { importHosts, listOfferedHosts, suggestHosts } from '../../src/wizard/import.ts';
 import type { HostAnswer } from '../../src/wizard/types.ts';
+import { host } from './walk.ts';
 
-const host = (name: string, address: string, more: Partial<HostAnswer> = {}): HostAnswer => ({
-  name,
-  address,
-  dnsNames: [],
-  ssh: {},
-  ...more,
-});
 const ATTIC = host('Attic', '10.0.0.1', { dnsNames: ['roof.home'], ssh: { host: 'top.lan', user: 'pi' } });
 const KNOWN = {
   hosts: [
@@ -40,17 +35,34 @@ it('gives a suggestion the typed login, else leaves its own', () => {
   expect(suggestHosts(KNOWN, [], 'at')[0]?.host).toEqual(ATTIC);
 });
 
-it('offers no address that the list has in other letters', () => {
-  expect(listOfferedHosts(KNOWN, [host('a', 'FD00::A')])).toEqual(KNOWN.hosts.slice(0, 3));
-});
-
-it('gives a free name to a host whose name is taken in other letters', () => {
-  const present = [host('ATTIC', '10.0.0.8'), host('PI3', '10.0.0.9')];
-  expect(importHosts([ATTIC], present)).toEqual({ hosts: [...present, { ...ATTIC, name: 'pi4' }], refused: [] });
-});
-
 it('takes 99 hosts, and no more', () => {
   const many = Array.from({ length: 100 }, (_, index) => host('', `10.0.1.${index + 1}`));
   const { hosts, refused } = importHosts(many, []);
   expect([hosts.length, refused]).toEqual([99, ['More than 99 hosts are not taken.']]);
+});
+
+describe('importing hosts', () => {
+  const from = (each: HostAnswer) => ({ from: '~/.ssh/config', host: each });
+  const found = {
+    hosts: [host('pi1', '10.0.0.1'), host('again', '10.0.0.1'), host('self', '127.0.0.1'), host('', '10.0.0.2')].map(
+      from,
+    ),
+    warnings: [],
+  };
+
+  it('offers each new address once, except those that other hosts cannot reach', () => {
+    expect(listOfferedHosts(found, []).map((each) => each.host.name)).toEqual(['pi1', '']);
+    expect(listOfferedHosts(found, [host('x', '10.0.0.1')]).map((each) => each.host.address)).toEqual(['10.0.0.2']);
+    const v6 = { warnings: [], hosts: [{ from: 'known_hosts', host: host('pi6', 'fd00::ab') }] };
+    expect(listOfferedHosts(v6, [host('x', 'FD00::AB')])).toEqual([]);
+  });
+
+  it('replaces missing and duplicate names and rejects duplicate addresses', () => {
+    const { hosts, refused } = importHosts(
+      [host('PI1', '10.0.0.5'), host('', '10.0.0.6'), host('y', '10.0.0.1')],
+      [host('pi1', '10.0.0.1')],
+    );
+    expect(hosts.map(({ name }) => name)).toEqual(['pi1', 'pi2', 'pi3']);
+    expect(refused).toEqual(['10.0.0.1 is already the address of pi1.']);
+  });
 });

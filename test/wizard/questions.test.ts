@@ -1,11 +1,11 @@
-/** What each question says beside its field, for each kind of cluster. After a change: npx vitest run test/wizard/questions.test.ts -u */
+/** The table of questions: hints, defaults and choices. After a change: npx vitest run test/wizard/questions.test.ts -u */
+
 import { expect, it } from 'vitest';
-import { groupBy } from '../../src/base/group.ts';
-import { QUESTIONS } from '../../src/wizard/questions.ts';
-import { getQuestion, reduce } from '../../src/wizard/reducer.ts';
+import { QUESTIONS, STEPS } from '../../src/wizard/questions.ts';
+import { getFieldText, getQuestion, reduce, startWizard } from '../../src/wizard/reducer.ts';
 import type { WizardState } from '../../src/wizard/types.ts';
 import { AT_CA, SCENARIOS } from './authority-scenarios.ts';
-import { type Given, next, THREE, walk } from './walk.ts';
+import { type Given, THREE, walk } from './walk.ts';
 
 const HOSTS = 'pi1=pi@10.0.11.1\npi2=10.0.21.1\npi3=10.0.31.1';
 const CLUSTERS: Readonly<Record<string, Given>> = {
@@ -61,61 +61,49 @@ it('hints, defaults and choices are as in the file, which has each once', async 
   await expect(parts.join('\n')).toMatchFileSnapshot('questions.txt');
 });
 
-/** Typed into every field. */
-const TYPED = [
-  ...[
-    '',
-    ' Lab ',
-    'a b',
-    'a,b;a',
-    'a b a',
-    'root',
-    'pi1.lan',
-    '*.lan',
-    'clients.lab.etcd',
-    'bücher',
-    '-x',
-    'a/b/',
-    '{host}',
-    '{x}',
-  ],
-  ...[
-    '0',
-    '1',
-    '30',
-    '36500',
-    '36501',
-    '100 years',
-    '2 years',
-    '99999',
-    '3.5.16',
-    'v3.6.1-0',
-    '10.0.0.9',
-    '[fe80::1]',
-    '/',
-    '~/ca.pem',
-    '/ca/ca.crt',
-    '"/my ca"',
-  ],
-  ...['vault', 'http://vault', 'https://vault:8200/', 'https://u:p@vault', 'https://vault:0', `${'x'.repeat(300)}`],
-];
+const NO_DEFAULT: readonly string[] = ['caFile', 'caKey', 'vaultAddress', 'archives'];
 
-it('text is taken or refused as in the file', async () => {
-  const texts = QUESTIONS.filter(({ kind }) => ['text', 'number', 'list'].includes(kind)).map(({ id, format }) => {
-    const [, state] = STATES.find(([, each]) => reduce(each, { type: 'edit', id }).current === id) ?? [];
-    if (state === undefined) throw new Error(`no way leads to ${id}`);
-    const answers = TYPED.map((text): [answer: string, text: string] => {
-      const { current, error, answers } = reduce(reduce(state, { type: 'edit', id }), next(text));
-      const shown = text.length > 30 ? `${text.length} letters` : `"${text}"`;
-      if (current === id && error !== undefined) return [error.replace(`"${text}"`, 'TEXT'), shown];
-      return format(answers) === text ? ['taken', shown] : ['changed', `${shown} to "${format(answers)}"`];
-    });
-    const groups = groupBy(answers, ([answer]) => answer);
-    return [
-      id,
-      ...[...groups].map(([answer, of]) => `  ${answer}\n    ${of.map(([, text]) => text).join('  ')}`),
-      '',
-    ].join('\n');
-  });
-  await expect(texts.join('\n')).toMatchFileSnapshot('questions-typed.txt');
+it.each(QUESTIONS.map((question) => [question.id, question] as const))(
+  '%s has an explanation, a valid default and a step',
+  (_id, question) => {
+    expect(question.why.length).toBeGreaterThan(120);
+    expect(STEPS.map(({ id }) => id)).toContain(question.step);
+    // A path and an address nobody can guess.
+    if (!['hosts', 'names', 'review'].includes(question.kind) && !NO_DEFAULT.includes(question.id))
+      expect(question.validate(question.default({}, { takenNames: [] }), {}, { takenNames: [] })).toBeUndefined();
+    for (const choice of question.choices?.({}) ?? [])
+      expect(question.validate(choice.value, {}, { takenNames: [] })).toBeUndefined();
+  },
+);
+
+it.each([
+  [[], 'homelab'],
+  [['homelab'], 'homelab-2'],
+  [['homelab', 'homelab-2', 'garage'], 'homelab-3'],
+])('the default name avoids the saved names %j: %s', (takenNames, name) => {
+  expect(getFieldText(startWizard({ takenNames }))).toBe(name);
+});
+
+// Answers that come through a pipe choose by number.
+it('the wizard numbers its questions and choices as the first release did', () => {
+  const offered = QUESTIONS.flatMap(({ id, choices }) =>
+    choices === undefined ? [] : `${id}: ${choices({}).map(({ value }) => value)}`,
+  );
+  expect(offered).toEqual([
+    'topology: external,stacked',
+    'runtime: auto,static-pod',
+    'consumers: etcdctl,kubeadm,k3s,prometheus,patroni',
+    'addressing: ip,dns',
+    'caSource: self-signed,existing,vault',
+    'caSigner: key,requests',
+    'caUse: intermediate,dedicated,named,shared',
+    'vaultPlainHttp: no,agreed',
+    'vaultReady: ready,prepare',
+    'vaultAuth: token,approle,userpass',
+    'vaultRoles: host,one,own',
+    'vaultUse: shared,dedicated,named',
+    'certificates: usual,own,renewed',
+    'keyAlgorithm: ecdsa-p256,ecdsa-p384,rsa-2048,rsa-3072,rsa-4096',
+    'install: auto,package,archive,present',
+  ]);
 });

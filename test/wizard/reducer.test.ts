@@ -1,5 +1,7 @@
+/** The way through the wizard: which questions it asks, going back, editing, and drafts. */
+
 import { describe, expect, it } from 'vitest';
-import { QUESTIONS, STEPS } from '../../src/wizard/questions.ts';
+import { buildCloneDraft } from '../../src/wizard/from-profile.ts';
 import {
   getFieldText,
   getMessage,
@@ -9,60 +11,14 @@ import {
   startWizard,
   toDraft,
 } from '../../src/wizard/reducer.ts';
-import { listHints } from '../../src/wizard/review.ts';
 import { listAskedQuestions, listSteps } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
-import type { WizardAction } from '../../src/wizard/types.ts';
+import type { QuestionId, WizardAction, WizardContext, WizardState } from '../../src/wizard/types.ts';
 import { goBack, next, play, THREE, walk } from './walk.ts';
 
 const LAB = { name: 'lab', hosts: THREE, addressing: 'ip' };
 const AT_HOSTS = walk(LAB, { to: 'hosts' });
 const AT_REVIEW = walk(LAB, { to: 'review' });
-
-const NO_DEFAULT: readonly string[] = ['caFile', 'caKey', 'vaultAddress', 'archives'];
-
-describe('the question table', () => {
-  it.each(QUESTIONS.map((question) => [question.id, question] as const))(
-    'gives %s an explanation, a valid default and a step',
-    (_id, question) => {
-      expect(question.why.length).toBeGreaterThan(120);
-      expect(STEPS.map(({ id }) => id)).toContain(question.step);
-      // A path and an address nobody can guess.
-      if (!['hosts', 'names', 'review'].includes(question.kind) && !NO_DEFAULT.includes(question.id))
-        expect(question.validate(question.default({}, { takenNames: [] }), {}, { takenNames: [] })).toBeUndefined();
-      for (const choice of question.choices?.({}) ?? [])
-        expect(question.validate(choice.value, {}, { takenNames: [] })).toBeUndefined();
-    },
-  );
-
-  it.each([
-    [[], 'homelab'],
-    [['homelab'], 'homelab-2'],
-    [['homelab', 'homelab-2', 'garage'], 'homelab-3'],
-  ])('avoids the saved names %j by suggesting %s', (takenNames, name) => {
-    expect(getFieldText(startWizard({ takenNames }))).toBe(name);
-  });
-
-  it.each([
-    ['name', 'Homelab', /lower-case/],
-    ['name', '', /lower-case/],
-    ['name', 'taken', /already a saved cluster named taken/],
-    ['validityDays', '0', /from 1 to 36500/],
-    ['validityDays', '1e3', /from 1 to 36500/],
-    ['clients', '', /at least one client/],
-    ['clients', 'root root', /once/],
-    ['clients', 'a/b', /"a\/b" is not a client name/],
-    ['extraSans', '*.home 10.0.0.1 fd00::1', undefined],
-    ['extraSans', 'a b_c https:x', /"https:x" is not/],
-    ['extraSans', '\u202eevil', /"\\u\{202e\}evil" is not/],
-    ['keyAlgorithm', 'md5', /Choose one of ecdsa-p256/],
-    ['install', 'archives', /Choose one of auto, package, archive, present/],
-  ] as const)('validates %s "%s"', (id, text, message) => {
-    const answer = QUESTIONS.find((question) => question.id === id)?.validate(text, {}, { takenNames: ['taken'] });
-    if (message === undefined) expect(answer).toBeUndefined();
-    else expect(answer).toMatch(message);
-  });
-});
 
 describe('the wizard', () => {
   it('asks eleven questions if the user accepts the defaults', () => {
@@ -73,27 +29,6 @@ describe('the wizard', () => {
     ]);
     expect(state.status).toBe('done');
     expect(state.answers).toMatchObject({ topology: 'external', runtime: 'auto', consumers: ['etcdctl'] });
-  });
-
-  it('asks additional questions for DNS addressing and customized certificates', () => {
-    expect(listAskedQuestions({ addressing: 'dns', certificates: 'own' }).map(({ id }) => id)).toEqual([
-      'name',
-      'topology',
-      'runtime',
-      'consumers',
-      'hosts',
-      'addressing',
-      'names',
-      'caSource',
-      'certificates',
-      'keyAlgorithm',
-      'validityDays',
-      'clients',
-      'extraSans',
-      'sanTable',
-      'install',
-      'review',
-    ]);
   });
 
   it('keeps an invalid answer in its field and shows an error until it is corrected', () => {
@@ -214,53 +149,6 @@ describe('a draft', () => {
   });
 });
 
-describe('the review', () => {
-  it('shows every answer', () => {
-    expect(
-      listReviewRows(AT_REVIEW).map(({ label, value, editable }) => `${label}: ${value}${editable ? '' : ' (fixed)'}`),
-    ).toEqual([
-      'Name: lab',
-      'Topology: external',
-      'Started by: the host’s service manager',
-      'Used by: etcdctl',
-      'Hosts: pi1=pi@10.0.11.1\npi2=pi@10.0.21.1\npi3=pi@10.0.31.1',
-      'Members use: by IP address',
-      'CA: self-signed',
-      'Certificates: yes, the usual',
-      'Also covers: none',
-      'etcd comes from: automatic',
-    ]);
-  });
-
-  it.each([
-    [2, undefined, [], 'warn', /2 members survive less than 1/],
-    [4, undefined, [], 'note', /4 members survive no more failures than 3/],
-    [9, undefined, [], 'note', /every write waits for 5/],
-    [3, 'dns', [], 'warn', /pi1\.local.*mDNS/],
-    [3, undefined, ['a', 'a', 'b'], 'note', /Losing zone a stops the cluster/],
-  ] as const)('shows a hint for %d hosts, addressing %s, zones %j', (count, addressing, zones, severity, text) => {
-    const hosts = Array.from({ length: count }, (_, index) => ({
-      name: `pi${index}`,
-      address: `10.0.0.${index}`,
-      dnsNames: [`pi${index}.local`],
-      ssh: {},
-      ...(zones[index] && { zone: zones[index] }),
-    }));
-    expect(listHints({ hosts, addressing })).toContainEqual({ severity, text: expect.stringMatching(text) });
-  });
-
-  it('shows no hint for three hosts in three zones', () => {
-    const hosts = ['a', 'b', 'c'].map((zone, index) => ({
-      name: zone,
-      address: `10.0.0.${index}`,
-      dnsNames: [],
-      ssh: {},
-      zone,
-    }));
-    expect(listHints({ hosts, addressing: 'ip' })).toEqual([]);
-  });
-});
-
 describe('buildProfile', () => {
   it('writes the user’s choices and omits untouched defaults', () => {
     expect(buildProfile(walk(LAB).answers)).toEqual({
@@ -290,5 +178,114 @@ describe('buildProfile', () => {
   it('rejects the answers of an unfinished wizard', () => {
     expect(() => buildProfile({ name: 'lab' })).toThrow(/not finished/);
     expect(getQuestion(startWizard()).id).toBe('name');
+  });
+});
+
+const GUIDED: WizardContext = { takenNames: [], isGuided: true };
+const start = (): WizardState => startWizard(GUIDED);
+const withHosts = (): WizardState => play([{ type: 'addHosts', text: THREE }], start());
+
+/** What is asked until the end, with these answers and else the defaults. */
+function listAsked(given: Partial<Record<QuestionId, string>> = {}, from = withHosts()): [QuestionId[], WizardState] {
+  const asked: QuestionId[] = [];
+  let state = from;
+  while (state.status === 'asking' && asked.length < 60) {
+    asked.push(state.current);
+    state = reduce(state, next(given[state.current]));
+  }
+  return [asked, state];
+}
+
+/** The token is random. */
+const withoutToken = ({ etcd, ...file }: ReturnType<typeof buildProfile>) => ({
+  ...file,
+  etcd: { ...etcd, token: undefined },
+});
+
+describe('the guided way', () => {
+  it('asks only for hosts, topology and CA if the cluster gets its own CA', () => {
+    const [asked, { status }] = listAsked();
+    expect(asked).toEqual(['hosts', 'topology', 'caSource']);
+    expect(status).toBe('done');
+  });
+
+  it('leads to the same profile as pressing Enter at every question', () => {
+    const [, guided] = listAsked();
+    const full = walk({ hosts: THREE });
+    expect(withoutToken(buildProfile(guided.answers))).toEqual(withoutToken(buildProfile(full.answers)));
+  });
+
+  it('asks every question of a CA that the user has', () => {
+    const [asked, state] = listAsked({ caSource: 'existing', caFile: '/ca/ca.crt', caKey: '/ca/ca.key' });
+    expect(asked.slice(0, 4)).toEqual(['hosts', 'topology', 'caSource', 'caFile']);
+    expect(asked).toContain('caKey');
+    expect(asked.at(-1)).toBe('caCheck');
+    expect(buildProfile(state.answers).ca).toMatchObject({ source: 'existing', existing: { certFile: '/ca/ca.crt' } });
+  });
+
+  it('asks what has no valid default', () => {
+    const [asked] = listAsked(
+      {},
+      play([next(), { type: 'edit', id: 'review' }, { type: 'edit', id: 'addressing' }, next('dns')], withHosts()),
+    );
+    expect(asked[0]).toBe('names');
+  });
+
+  it('returns from a changed setting to the settings, and from there to what was not answered yet', () => {
+    const atTopology = play([next()], withHosts());
+    const changed = play([{ type: 'edit', id: 'review' }, { type: 'edit', id: 'name' }, next('garage')], atTopology);
+    expect(changed.current).toBe('review');
+    expect(listReviewRows(changed)).toContainEqual(expect.objectContaining({ id: 'name', value: 'garage' }));
+    expect(reduce(changed, { type: 'back' }).current).toBe('topology');
+    // Enter on the settings ends the wizard.
+    expect(reduce(changed, next()).status).toBe('done');
+  });
+
+  it('opens the table of names beside the question for the CA, and returns there', () => {
+    const atCa = play([next(), next()], withHosts());
+    const beside = reduce(atCa, { type: 'edit', id: 'sanTable' });
+    expect(reduce(beside, { type: 'back' }).current).toBe('caSource');
+    expect(reduce(beside, next('etcd.home'))).toMatchObject({
+      current: 'caSource',
+      answers: { sanTable: ['etcd.home'] },
+    });
+  });
+
+  it('cannot end without hosts', () => {
+    const state = play([{ type: 'edit', id: 'review' }, next()], start());
+    expect(state).toMatchObject({ status: 'asking', current: 'hosts' });
+    expect(state.error).toBeDefined();
+  });
+});
+
+describe('a guided wizard that continues', () => {
+  it('asks for the name and the hosts of a clone, then shows its settings', () => {
+    const original = buildProfile(walk({ hosts: THREE, topology: 'stacked' }).answers);
+    const { draft } = buildCloneDraft(original);
+    const clone = startWizard(GUIDED, draft);
+    expect(clone.current).toBe('name');
+    expect(reduce(clone, { type: 'back' }).current).toBe('name');
+    const named = reduce(clone, next('attic'));
+    expect(named.current).toBe('hosts');
+    const done = play([{ type: 'addHosts', text: '10.0.41.1' }, next()], named);
+    expect(done.current).toBe('review');
+    expect(buildProfile(reduce(done, next()).answers)).toMatchObject({ name: 'attic', topology: 'stacked' });
+  });
+
+  it('keeps the answers of a draft that was left at a question which is not asked by itself', () => {
+    const draft = {
+      version: 1 as const,
+      answers: { name: 'garage', topology: 'external' as const },
+      answered: ['name', 'topology'] as QuestionId[],
+      typed: {},
+      current: 'runtime' as const,
+    };
+    const state = startWizard(GUIDED, draft);
+    expect(getQuestion(state).id).toBe('runtime');
+    const atHosts = reduce(state, next());
+    expect(atHosts.current).toBe('hosts');
+    const [asked, done] = listAsked({}, play([{ type: 'addHosts', text: THREE }], atHosts));
+    expect(asked).toEqual(['hosts', 'topology', 'caSource']);
+    expect(buildProfile(done.answers)).toMatchObject({ name: 'garage' });
   });
 });

@@ -1,20 +1,18 @@
 /** Topology, runtime and consumers: every path through the questions, and the example profiles they reproduce. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { STATIC_POD_VERSION } from '../../src/etcd/release-table.ts';
-import { listLeafSpecs } from '../../src/plan/leaves.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
 import { checkProfile } from '../../src/profile/read.ts';
 import type { Profile } from '../../src/profile/schema.ts';
-import { listChosen, listOptional, parseNumbers, toggleChoice } from '../../src/wizard/multi-select.ts';
 import { QUESTIONS } from '../../src/wizard/questions.ts';
-import { getFieldText, getMessage, listReviewRows, reduce, startWizard, toDraft } from '../../src/wizard/reducer.ts';
+import { getFieldText, listReviewRows, reduce, startWizard, toDraft } from '../../src/wizard/reducer.ts';
 import { listHints } from '../../src/wizard/review.ts';
-import { listSanRows } from '../../src/wizard/sans.ts';
 import { listAskedQuestions } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
-import type { Answers, Choice, QuestionId, WizardState } from '../../src/wizard/types.ts';
+import type { Answers, QuestionId, WizardState } from '../../src/wizard/types.ts';
 import { goBack, next, play, walk } from './walk.ts';
 
 const idsOf = (answers: Answers): QuestionId[] => listAskedQuestions(answers).map(({ id }) => id);
@@ -136,135 +134,12 @@ describe('the question for consumers', () => {
     );
   });
 
-  it.each([
-    [{ runtime: 'static-pod', etcdVersion: '3.5.16' }, 'warn', /etcd 3\.5\.16 is too old for current kubeadm/],
-    [{ consumers: ['kubeadm'] }, 'note', /packages are often older/],
-    [
-      {
-        consumers: ['kubeadm'],
-        install: 'archive',
-        archives: [{ arch: 'arm64', source: '/etcd-v3.4.9-linux-arm64.tar.gz' }],
-      },
-      'warn',
-      /etcd 3\.4\.9 is too old/,
-    ],
-  ] as [Answers, string, RegExp][])('warns about kubeadm’s minimum version for %j', (answers, severity, text) => {
-    expect(listHints(answers)).toContainEqual({ severity, text: expect.stringMatching(text) });
-  });
-
   it('does not warn about kubeadm’s minimum version without kubeadm or with a recent etcd', () => {
     for (const answers of [
       { consumers: ['k3s'] },
       { topology: 'stacked', etcdVersion: STATIC_POD_VERSION },
     ] as Answers[])
       expect(listHints(answers).filter(({ text }) => /or later|too old/.test(text))).toEqual([]);
-  });
-});
-
-describe('a multi-select field', () => {
-  const choice = (value: string, isRequired?: true): Choice => ({
-    value,
-    label: value,
-    detail: '',
-    ...(isRequired && { isRequired }),
-  });
-  const CHOICES = [choice('a', true), choice('b'), choice('c'), choice('d')];
-
-  it.each([
-    ['', 'b', 'a b'],
-    ['a b', 'b', 'a'],
-    ['d', 'b', 'a b d'],
-    ['a b c d', 'a', 'a b c d'],
-  ])('changes "%s" when the user toggles %s to "%s"', (text, value, after) => {
-    expect(toggleChoice(CHOICES, text, value)).toBe(after);
-  });
-
-  it.each([
-    ['1 3', 'a b d'],
-    ['3,1', 'a b d'],
-    ['0', 'a'],
-    ['2 2', 'a c'],
-    // Anything but numbers from the list is returned as typed.
-    ['4', '4'],
-    ['1 x', '1 x'],
-    ['b', 'b'],
-  ])('parses the line "%s" as "%s"', (typed, text) => {
-    expect(parseNumbers(CHOICES, typed)).toBe(text);
-  });
-
-  it('always includes required choices and does not number them', () => {
-    expect(listChosen(CHOICES, '').map(({ value }) => value)).toEqual(['a']);
-    expect(listOptional(CHOICES).map(({ value }) => value)).toEqual(['b', 'c', 'd']);
-  });
-});
-
-describe.each([
-  ['external', 'auto'],
-  ['external', 'static-pod'],
-  ['stacked', undefined],
-] as const)('the SAN table for topology %s and runtime %s', (topology, runtime) => {
-  it.each([undefined, 'named'] as const)('lists the names that certificates will contain (CA use: %s)', (caUse) => {
-    const hosts = ['pi1', 'Rack_2', 'x.y'].map((name, index) => ({
-      name,
-      address: `10.0.0.${index + 1}`,
-      dnsNames: index === 0 ? [] : [`h${index}.home`],
-      ssh: {},
-    }));
-    const ca = {
-      caSource: 'existing',
-      caFile: '/ca.pem',
-      caKey: '/ca.key',
-      allowedClient: 'c.lab.etcd',
-      allowedPeer: 'm.lab.etcd',
-    } as const;
-    const answers: Answers = {
-      ...{ name: 'lab', topology, hosts, addressing: 'ip', certificates: 'own', extraSans: ['etcd.home'] },
-      ...(runtime && { runtime }),
-      ...(caUse && { ...ca, caUse }),
-    };
-    const parsed = parseProfile(buildProfile(answers));
-    if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
-    const issued = listLeafSpecs(parsed.profile);
-    const names = (host: string, role: string) =>
-      issued
-        .filter((leaf) => leaf.host === host && leaf.role === role)
-        .flatMap((leaf) => [...leaf.dnsNames, ...leaf.ipAddresses])
-        .sort();
-    expect(listSanRows(answers).map(({ host, server, peer }) => [host, [...server].sort(), [...peer].sort()])).toEqual(
-      hosts.map(({ name }) => [name, names(name, 'server'), names(name, 'peer')]),
-    );
-  });
-});
-
-describe('answer validation', () => {
-  it.each([
-    ['etcdVersion', '', /Type a version such as/],
-    ['etcdVersion', '3.5', /is not a version of three numbers/],
-    ['etcdVersion', 'latest', /is not a version of three numbers/],
-    ['etcdVersion', '3.3.25', /older than 3\.4/],
-    ['etcdVersion', 'v3.6.8', undefined],
-    ['etcdVersion', '3.5.24-0', undefined],
-    ['consumers', 'etcdctl nomad', /"nomad" is none of etcdctl, kubeadm, k3s, prometheus/],
-    ['consumers', '', undefined],
-    ['runtime', 'systemd', /Choose one of auto, static-pod/],
-    ['topology', 'inside', /Choose one of external, stacked/],
-    ['allowedClient', 'a name', /"a name" is not a DNS name/],
-    ['allowedPeer', 'Clients.Lab.etcd', /a different name from the clients/],
-    ['vaultAuthMount', '../sys', /is not a path such as approle/],
-    ['vaultAuthMount', 'auth/people/', undefined],
-  ] as const)('checks %s "%s"', (id, text, message) => {
-    const problem = QUESTIONS.find((question) => question.id === id)?.validate(
-      text,
-      { allowedClient: 'clients.lab.etcd' },
-      { takenNames: [] },
-    );
-    if (message === undefined) expect(problem).toBeUndefined();
-    else expect(problem).toMatch(message);
-  });
-
-  it('shows an error while the user types', () => {
-    const state = walk({ topology: 'stacked' }, { to: 'etcdVersion' });
-    expect(getMessage(reduce(state, { type: 'type', text: '3.5.' }))).toMatch(/three numbers/);
   });
 });
 

@@ -1,6 +1,7 @@
 /** Walks through the wizard by its actions. */
+
 import { listReviewRows, reduce, startWizard } from '../../src/wizard/reducer.ts';
-import type { CaFacts, QuestionId, WizardAction, WizardState } from '../../src/wizard/types.ts';
+import type { CaFacts, HostAnswer, QuestionId, WizardAction, WizardState } from '../../src/wizard/types.ts';
 
 export const play = (actions: WizardAction[], from = startWizard()): WizardState => actions.reduce(reduce, from);
 export const next = (text?: string): WizardAction => ({ type: 'next', ...(text !== undefined && { text }) });
@@ -42,3 +43,11 @@ export function goBack(state: WizardState, to: QuestionId): WizardState {
   for (let step = 0; step < 60 && now.current !== to; step += 1) now = reduce(now, { type: 'back' });
   return now;
 }
+
+export const host = (name: string, address: string, more: Partial<HostAnswer> = {}): HostAnswer => ({
+  name,
+  address,
+  dnsNames: [],
+  ssh: {},
+  ...more,
+});

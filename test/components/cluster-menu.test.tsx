@@ -1,0 +1,130 @@
+/** The menu of a saved cluster, and the way between it, the health pane and the pages. */
+
+import { describe, expect, test, vi } from 'vitest';
+import { followAction } from '../../components/navigate.ts';
+import { PromptQueue } from '../../components/prompt-queue.ts';
+import { ClusterScreens } from '../../components/screens/cluster.tsx';
+import { HealthPane } from '../../components/screens/health-pane.tsx';
+import { HomeMemory } from '../../components/screens/saved-clusters.ts';
+import { WizardError } from '../../src/base/errors.ts';
+import { CLUSTER_MENU } from '../../src/commands/app/cluster-menu.ts';
+import { fakeHealth, fakeMember, livingSource } from '../terminal/fixtures/health.ts';
+import { fakeServices } from '../terminal/fixtures/services.ts';
+import { HOMELAB, MENU_ACTIONS, openCluster, toEntry } from './cluster-page.ts';
+import { draw, drawApp, KEY } from './draw.tsx';
+
+describe('the menu of a cluster', () => {
+  test('lists daily work first and destructive actions last', async () => {
+    const entry = (id: string, key?: string) => ({ id, key, title: id, detail: `about ${id}` });
+    const clusterActions = [entry('uninstall'), entry('other'), entry('members', 'm'), entry('health', 'h')];
+    const screen = drawApp({ ...fakeServices({ pace: 1, profiles: [HOMELAB] }), clusterActions });
+    await screen.shows('● healthy');
+    await screen.press('o');
+    await screen.matchesSnapshot('❯ health');
+  });
+
+  test('keeps the selected entry visible in small windows', async () => {
+    const screen = await openCluster({}, KEY.end);
+    await screen.fits(`❯ ${MENU_ACTIONS.at(-1)?.title}`);
+  });
+
+  test('leads from every entry of its menu to something about that cluster', () => {
+    for (const { id } of CLUSTER_MENU)
+      expect(JSON.stringify(followAction(CLUSTER_MENU, id, 'homelab', false)), id).toContain('"homelab"');
+  });
+
+  test('gives a letter the same meaning as the health pane does', async () => {
+    const actions = fakeServices({ pace: 1 }).clusterActions.filter(({ key }) => key !== undefined);
+    const onAction = vi.fn();
+    const common = { services: fakeServices({ pace: 1 }), memory: new HomeMemory(), prompts: new PromptQueue() };
+    const unused = { onMember() {}, onOperate() {}, onBack() {} };
+    const menu = draw(<ClusterScreens name="homelab" {...{ ...common, ...unused, onAction }} />);
+    await menu.press(...actions.map(({ key = '' }) => key));
+    expect(onAction.mock.calls.flat()).toEqual(actions.map(({ id }) => id));
+    onAction.mockClear();
+    const others = actions.filter(({ id }) => id !== 'health' && id !== 'diagnose');
+    const pane = draw(
+      <HealthPane source={livingSource(3)} interval={60_000} onQuit={() => {}} actions={actions} onAction={onAction} />,
+    );
+    await pane.shows('leader');
+    await pane.press(...others.map(({ key = '' }) => key));
+    expect(onAction.mock.calls.flat()).toEqual(others.map(({ id }) => id));
+  });
+
+  test('preselects health for a running cluster and its settings’ plan for a new one', async () => {
+    expect((await openCluster()).text()).toContain('❯ Health');
+    const statuses = { homelab: { state: 'new', text: 'not set up yet' } as const };
+    expect((await openCluster({ statuses })).text()).toContain('❯ Apply settings');
+  });
+
+  test('stays reachable if the health cannot be read', async () => {
+    const openHealth = async () => {
+      throw new WizardError('not-looked', 'No client certificate of homelab is on this machine.');
+    };
+    const screen = await openCluster({ services: { openHealth } }, 'h');
+    await screen.shows('No client certificate of homelab');
+    await screen.press(KEY.enter);
+    await screen.shows('❯ homelab');
+    await screen.press('m');
+    await screen.shows('az2');
+    await screen.press(KEY.escape);
+    await screen.shows('❯ homelab');
+  });
+
+  test('warns about the running release, as the health pane does', async () => {
+    const text = 'etcd 3.5.16: Anybody who reaches a port can stop a member.';
+    const health = fakeHealth([fakeMember('pi1')], { release: { version: '3.5.16', text, better: '3.5.36' } });
+    const screen = await openCluster({
+      statuses: { homelab: { state: 'healthy', text: '3 of 3 up, 1 may fail', release: text } },
+      services: {
+        openHealth: async () => ({ title: 'homelab', sample: async () => health, close: () => {} }),
+        listUpgrades: async () => ({ releases: [] }),
+      },
+    });
+    expect(screen.text()).toContain(`${text} u upgrades.`);
+    await screen.press('h');
+    await screen.shows(`${text} u upgrades.`);
+    await screen.press('u');
+    await screen.shows('Latest package');
+  });
+
+  test('keeps its selection when the user returns', async () => {
+    const screen = await openCluster({}, ...toEntry('certificates'));
+    await screen.shows('certificates');
+    await screen.press(KEY.escape);
+    await screen.shows('leader pi2');
+    await screen.press('o');
+    await screen.shows('❯ Certificates');
+  });
+
+  test('returns home after the cluster is deleted', async () => {
+    const screen = await openCluster({}, 'x');
+    await screen.shows('y yes');
+    await screen.press('y');
+    await screen.shows('Deleted /home/pi');
+    expect(screen.text()).toContain('New cluster');
+  });
+});
+
+test('pages, plans and the menu return to the health pane, and Esc leads home from there', async () => {
+  const screen = await openCluster({}, 'h');
+  await screen.shows('leader pi2');
+  await screen.press('a');
+  await screen.shows('not carried out yet');
+  await screen.press(KEY.escape);
+  await screen.shows('Nothing was changed.');
+  for (const [key, shows] of [
+    ['m', 'az2'],
+    ['p', 'Hosts file'],
+    ['o', 'Connect a program'],
+  ] as const) {
+    await screen.shows('leader pi2');
+    await screen.press(key);
+    await screen.shows(shows);
+    await screen.press(KEY.escape);
+  }
+  await screen.shows('leader pi2');
+  await screen.press(KEY.escape);
+  await screen.shows('New cluster');
+  expect(screen.text()).toContain('❯ homelab');
+});

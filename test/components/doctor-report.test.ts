@@ -1,0 +1,109 @@
+/** The parts of the doctor's report: commands that can be copied, matrices, checks, and what a fix has changed. */
+
+import { describe, expect, test } from 'vitest';
+import { toText, toTexts } from '../../components/lines.ts';
+import { renderCommands, splitCommand } from '../../components/screens/doctor-commands.ts';
+import { renderChange, renderChecks, renderMatrices } from '../../components/screens/doctor-lines.ts';
+import type { Matrix } from '../../src/doctor/report/matrix.ts';
+import { displayWidth } from '../../src/terminal/width.ts';
+import { must } from '../setup/process.ts';
+import { fakeReport } from '../terminal/fixtures/doctor.ts';
+import { joinRows } from './rows.ts';
+
+describe('a long command', () => {
+  test.each<[command: string, cells: number]>([
+    ["sh -c 'a very long quoted text that must not be broken in two' && echo done", 30],
+    ['openssl s_client -connect 10.0.11.1:2379 </dev/null 2>/dev/null | openssl x509 -noout -ext subjectAltName', 40],
+    ["echo it's unbalanced and so it stays as it is, however long it may be", 20],
+  ])('is continued with a backslash between words: %s', (command, cells) => {
+    const lines = splitCommand(command, cells);
+    for (const each of lines.slice(0, -1)) expect(each).toMatch(/ \\$/);
+    expect(lines.map((each) => each.replace(/ \\$/, '').trim()).join(' ')).toBe(command);
+  });
+
+  test.each<[command: string, cells: number]>([
+    [`printf %s. ${'a-long/path/'.repeat(9)}x end`, 40],
+    [`printf %s. '${'a long path/'.repeat(9)}' end`, 40],
+    [`printf %s. --flag=${'https://10.0.11.1:2379,'.repeat(6)} one two three four five six seven`, 60],
+    [`printf %s. "${'never cut, '.repeat(9)}"`, 40],
+  ])('runs unchanged when copied from the window: %s', async (command, cells) => {
+    const lines = renderCommands(
+      [{ title: 'What it is for, in so many words that they need two rows', commands: [command] }],
+      cells,
+    );
+    const copied = lines.map((each) => `${toText(each)}\n`).join('');
+    expect(await must('sh', ['-c', copied])).toBe(await must('sh', ['-c', command]));
+    if (!command.includes('"')) for (const each of lines) expect(displayWidth(toText(each))).toBeLessThanOrEqual(cells);
+  });
+
+  test('starts on a new line after another command', () => {
+    expect(renderCommands([{ commands: ['a', 'b\nc'] }], 40).map(toText)).toEqual(['a', 'b', 'c']);
+  });
+});
+
+test('after a fix each cause is gone, still there on some hosts, or new', () => {
+  const finding = (id: string, hosts: string[], certainty: 'proved' | 'possible' = 'proved') => ({
+    ...{ id, title: `${id}.`, hosts, certainty },
+  });
+  const before = [finding('Expired', ['pi1', 'pi2']), finding('Stopped', ['pi3']), finding('Slow', [], 'possible')];
+  const now = [finding('Expired', ['pi2']), finding('Full', [])];
+  const compare = (one: typeof before, other: typeof before) =>
+    toTexts(renderChange(fakeReport({ findings: one }), fakeReport({ findings: other }), 80));
+  expect(compare(before, now)).toEqual([' ✗ still there: pi2: Expired.', ' ✓ gone: pi3: Stopped.', ' ▲ new: Full.']);
+  expect(compare(before.slice(2), [])).toEqual([' ✓ gone: Slow.']);
+});
+
+test('a matrix wider than the window lists only the failed connections', () => {
+  const names = Array.from({ length: 9 }, (_, index) => `etcd-member-${index}`);
+  const matrix: Matrix = {
+    port: 'peer',
+    from: names,
+    to: names,
+    cells: names.map((from) =>
+      names.map((to) =>
+        from === to
+          ? { state: 'self', word: '' }
+          : to === names[3]
+            ? { state: 'failed', word: 'CA' }
+            : { state: 'ok', word: '' },
+      ),
+    ),
+  };
+  const lines = renderMatrices([matrix], 80).map(toText);
+  expect(lines[1]).toContain('64 came through');
+  expect(lines[2]).toContain('✗ etcd-member-0 → etcd-member-3: CA');
+  expect(renderMatrices([matrix], 200).map(toText)[1]).toContain('→ etcd-member-0');
+});
+
+test('checks of a host go on in another row when they do not fit', () => {
+  const checks = [
+    { host: 'pi1', check: 'SSH', state: 'done' },
+    { host: 'pi1', check: 'clock', state: 'done', detail: '+0.1 s' },
+    { host: 'pi1', check: 'TLS', state: 'failed', detail: 'expired' },
+  ] as const;
+  const render = (cells: number) => toTexts(renderChecks(new Map([['pi1', [...checks]]]), cells));
+  expect(render(53)).toEqual(['   pi1       ✓ SSH   ✓ clock +0.1 s   ✗ TLS: expired']);
+  expect(render(52)).toEqual(['   pi1       ✓ SSH   ✓ clock +0.1 s', '             ✗ TLS: expired']);
+});
+
+const MATRIX: Matrix = {
+  port: 'peer',
+  from: ['pi1', 'pi2'],
+  to: ['pi1', 'pi2', 'the-third-one'],
+  cells: [
+    [
+      { state: 'self', word: '' },
+      { state: 'failed', word: 'name' },
+      { state: 'ok', word: '' },
+    ],
+    [
+      { state: 'unchecked', word: '' },
+      { state: 'self', word: '' },
+      { state: 'ok', word: '' },
+    ],
+  ],
+};
+
+test('a matrix marks failed and unchecked connections', () => {
+  expect(joinRows(renderMatrices([MATRIX], 80))).toMatchSnapshot();
+});

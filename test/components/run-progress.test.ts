@@ -1,0 +1,186 @@
+/** What the run screen shows for the events of a run. */
+
+import { describe, expect, test } from 'vitest';
+import type { Rows } from '../../components/lines.ts';
+import {
+  type RunView,
+  renderLog,
+  renderRunBody,
+  renderRunStatus,
+  renderRunTitle,
+} from '../../components/screens/run-lines.ts';
+import { RunProgress } from '../../components/screens/run-progress.ts';
+import type { RunEvent } from '../../src/plan/events.ts';
+import type { Action } from '../../src/plan/types.ts';
+import { fakePlan } from '../terminal/fixtures/services.ts';
+import { expectWithin, joinRows } from './rows.ts';
+
+const at = (host: string, state: 'connecting' | 'connected' | 'facts' | 'failed', detail?: string): RunEvent => ({
+  type: 'host',
+  host,
+  state,
+  ...(detail !== undefined && { detail }),
+});
+
+const step = (
+  id: string,
+  kind: Action['kind'],
+  state: 'started' | 'done' | 'failed' | 'skipped',
+  more: { detail?: string; elapsedMs?: number } = {},
+): RunEvent => ({ type: 'action', id, host: id.split(':')[1] ?? 'controller', kind, state, ...more });
+
+const log = (host: string, stream: 'command' | 'stdout' | 'stderr', line: string): RunEvent => ({
+  type: 'log',
+  host,
+  stream,
+  line,
+});
+
+const proof = (outcome: 'ok' | 'failed' | 'unchecked', detail?: string): RunEvent => ({
+  type: 'proof',
+  from: 'pi2',
+  to: 'pi10',
+  what: 'peer',
+  outcome,
+  ...(detail !== undefined && { detail }),
+});
+
+const HOSTS = ['pi10', 'pi2'];
+
+const plan = fakePlan(HOSTS);
+const connected = HOSTS.flatMap((host) => [at(host, 'connected'), at(host, 'facts')]);
+const planned: RunEvent[] = [...connected, { type: 'plan', plan }];
+const end = (outcome: NonNullable<RunProgress['outcome']>): RunEvent => ({
+  type: 'finished',
+  outcome,
+  elapsedMs: 1,
+  summary: [],
+});
+
+function play(events: readonly RunEvent[], more: Partial<RunView> = {}): RunView {
+  const progress = new RunProgress();
+  for (const event of events) progress.apply(event, 0);
+  return {
+    title: 'homelab',
+    progress,
+    elapsedMs: 62_000,
+    now: 0,
+    isStopping: false,
+    isErrorShown: false,
+    cells: 80,
+    ...more,
+  };
+}
+
+const render = (view: RunView): Rows => [renderRunTitle(view), renderRunBody(view, renderRunStatus(view))];
+const show = (events: readonly RunEvent[], more?: Partial<RunView>) => joinRows(renderRunBody(play(events, more)));
+
+const WORKING: RunEvent[] = [
+  ...planned,
+  step('mint-ca', 'mint-ca', 'done', { elapsedMs: 300 }),
+  step('install:pi2', 'install-package', 'done', { elapsedMs: 61_000 }),
+  step('install:pi10', 'install-package', 'skipped'),
+  step('files:pi10', 'files', 'started'),
+  { type: 'waiting', host: 'pi2', reason: 'waiting for a leader' },
+];
+const FAILED: RunEvent[] = [
+  ...WORKING,
+  log('pi10', 'command', 'tar -x -C /'),
+  ...['etcd.conf', 'ssl/', 'ssl/ca.pem', 'ssl/server.pem'].map((name) => log('pi10', 'stdout', `etc/etcd/${name}`)),
+  log('pi10', 'stderr', 'tar: No space left on device'),
+  step('files:pi10', 'files', 'failed', { detail: 'The disk is full.', elapsedMs: 1500 }),
+  ...[proof('ok'), proof('failed', 'connection refused'), proof('failed'), proof('unchecked')],
+  { type: 'note', text: 'The disk of pi10 is full.\nFree some space, then run it again.' },
+  end('failed'),
+];
+
+describe('a run', () => {
+  test.each<[string, RunEvent[], essential: string, Partial<RunView>?]>([
+    [
+      'connects',
+      [at('pi10', 'connecting'), at('pi2', 'connecting', 'asking for the password')],
+      'asking for the password',
+    ],
+    [
+      'cannot reach a host',
+      [at('pi2', 'failed', 'connection refused'), at('pi10', 'failed')],
+      'pi2: connection refused',
+    ],
+    ['works and waits', WORKING, 'waiting for a leader', { now: 12_400 }],
+    ['is stopping', WORKING, 'Stopping', { isStopping: true }],
+    ['has failed', FAILED, 'The disk is full.'],
+    [
+      'is healthy',
+      [...planned, proof('ok'), { type: 'note', text: 'Slow disks.' }, end('healthy')],
+      'done: every member',
+    ],
+  ])('that %s says so at every width', (_state, events, essential, more) => {
+    expect(joinRows(render(play(events, more)))).toMatchSnapshot();
+    for (const cells of [60, 130])
+      expect(expectWithin(render(play(events, { ...more, cells })), cells)).toContain(essential);
+  });
+
+  test.each([
+    ['saved', '✓ done: the snapshot is saved, in 1:02'],
+    ['removed', '✓ done: the cluster is taken down, in 1:02'],
+    ['nothing-to-do', '✓ nothing to do: the hosts match the profile'],
+    ['declined', 'nothing was changed'],
+    ['waiting', '· waiting for signed certificates from the external CA'],
+  ] as const)('that ends as "%s" says "%s"', (outcome, expected) => {
+    expect(joinRows(renderRunStatus(play([end(outcome)]))).trim()).toBe(expected);
+  });
+
+  test('explains the spinner between steps, but not after the end', () => {
+    const done = plan.actions.map(({ id, kind }) => step(id, kind, 'done'));
+    expect(show([])).toBe('   getting ready…');
+    expect(show(connected)).toContain('checking the hosts');
+    expect(show(planned)).toContain('checking them again');
+    expect(show([...planned, ...done])).toContain('verifying the connections to every member');
+    expect(show([end('failed')])).toBe('');
+  });
+
+  test('has a progress that only grows, up to 100 %', () => {
+    const steps = plan.actions.flatMap(({ id, kind }) => [step(id, kind, 'started'), step(id, kind, 'done')]);
+    const events = [...planned, ...steps, end('healthy')];
+    const shares = events.map((_, index) => play(events.slice(0, index + 1)).progress.share);
+    expect(shares).toEqual(shares.toSorted((a, b) => a - b));
+    expect(shares.at(-1)).toBe(1);
+  });
+
+  test('shows the durations of steps in wide windows only', () => {
+    expect(show(WORKING, { cells: 200 })).toContain('✓ 0.3 s');
+    expect(show(WORKING)).not.toContain('0.3 s');
+  });
+
+  test('shows the output of the failed step only, escaped and cut to the window', () => {
+    const view = play([
+      ...planned,
+      log('pi2', 'stdout', 'of an earlier step'),
+      step('start:pi2', 'start', 'started'),
+      log('pi2', 'command', 'systemctl start etcd'),
+      log('pi2', 'stderr', `bind: address already in use\x1b[2J ${'x'.repeat(300)}`),
+      step('start:pi2', 'start', 'failed', { detail: 'etcd did not start.' }),
+    ]);
+    const text = expectWithin(render(view), 80);
+    expect(text).toContain('already in use\\x1b[2J');
+    expect(text).not.toContain('earlier step');
+  });
+
+  test('keeps a long host name apart from the text beside it', () => {
+    const host = 'ip-10-0-11-1.eu-central-1.internal';
+    const events = [at(host, 'connecting', 'reading'), log(host, 'stdout', 'ready')];
+    expect(show(events)).toMatch(/ip-10\S*… {2}reading/);
+    expect(joinRows(renderLog(play(events).progress.log, 80))).toMatch(/ip-10\S*… {3}ready/);
+  });
+});
+
+describe('the log of a run', () => {
+  test('has commands, their output and the end of each step', () => {
+    expect(joinRows(renderLog(play(FAILED).progress.log, 80))).toMatchSnapshot();
+  });
+
+  test('keeps the last 2000 lines', () => {
+    const { progress } = play(Array.from({ length: 3000 }, (_, index) => log('pi1', 'stdout', `line ${index}`)));
+    expect([progress.log.length, progress.log.at(-1)?.line]).toEqual([2000, 'line 2999']);
+  });
+});

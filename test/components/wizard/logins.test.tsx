@@ -1,0 +1,195 @@
+/** The wizard connects to the hosts: host keys, passwords and the user's SSH key. */
+
+import { describe, expect, test, vi } from 'vitest';
+import type { AppServices, HostProbe } from '../../../components/services.ts';
+import { host } from '../../wizard/walk.ts';
+import { waitForQuestion } from '../answer-questions.ts';
+import { holdCalls, KEY, settle, waitFor } from '../draw.tsx';
+import { drawWithHosts, HOSTS } from '../wizard-at.tsx';
+
+describe('logging in', () => {
+  test('accepts the keys of all new hosts on one page, then asks the next question by itself', async () => {
+    const screen = drawWithHosts('hosts', HOSTS, { asks: true });
+    await screen.shows('new to this computer: press Enter');
+    await screen.press(KEY.enter);
+    await screen.shows('3 hosts are new to this computer');
+    await screen.matchesSnapshot('y they match');
+    await screen.press('y');
+    expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
+  });
+
+  test('stays on the hosts if one of them fails', async () => {
+    const screen = drawWithHosts('hosts', [...HOSTS, host('pi4', '10.0.41.9')], { asks: true });
+    await screen.shows('new to this computer: press Enter');
+    await screen.press(KEY.enter);
+    await screen.shows('y they match');
+    await screen.press('y');
+    await screen.shows('✗ connection refused');
+    expect(await waitForQuestion(screen)).toMatchObject({ id: 'hosts' });
+    // The user may go on without it; the plan checks again.
+    await screen.press(KEY.enter);
+    expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
+  });
+
+  test('removing a host also removes its host key prompt', async () => {
+    const screen = drawWithHosts('hosts', HOSTS.slice(0, 1), { asks: true });
+    await screen.shows('new to this computer: press Enter');
+    await screen.press(KEY.up, 'x');
+    await waitFor(() => expect(screen.text()).not.toContain('new to this computer'));
+    await screen.press(KEY.enter);
+    expect(await waitForQuestion(screen)).toMatchObject({ id: 'hosts' });
+  });
+
+  /** Hosts that take one password, as the connections ask for it: one after the other. */
+  function withPasswords() {
+    const tried: string[] = [];
+    let turn = Promise.resolve(true);
+    const installLoginKey = vi.fn(async () => 'Your SSH key opens these hosts from now on.');
+    const probeHost: AppServices['probeHost'] = async ({ name }, interaction) => {
+      turn = turn.then(async () => {
+        const secret = { id: name, kind: 'ssh-password' as const, prompt: `Password of pi on ${name}`, retry: false };
+        const isKnown = tried.some((each) => each !== 'none');
+        tried.push((await interaction.secret({ ...secret, mayBeEmpty: isKnown })) ?? 'none');
+        return tried.at(-1) !== 'none';
+      });
+      if (!(await turn)) return { state: 'failed', what: `${name} does not let pi in.`, next: [] };
+      return { state: 'ok', summary: 'Raspberry Pi OS', arch: 'arm64', warnings: [] };
+    };
+    return { tried, installLoginKey, options: { cluster: { probeHost, installLoginKey } } };
+  }
+
+  test('tries one password on all hosts with consent, and then puts the user’s SSH key on them', async () => {
+    const { tried, installLoginKey, options } = withPasswords();
+    const screen = drawWithHosts('hosts', HOSTS, options);
+    await screen.shows('needs a password: press Enter');
+    await screen.press(KEY.enter);
+    await screen.shows('[x] try it on the other hosts, too');
+    await screen.press('hunter22', KEY.enter);
+    expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
+    // Empty: the password that the first host took.
+    expect(tried).toEqual(['hunter22', '', '']);
+    expect(installLoginKey).toHaveBeenCalledTimes(1);
+    expect(installLoginKey).toHaveBeenCalledWith(
+      HOSTS.map(({ name }) => expect.objectContaining({ name })),
+      expect.anything(),
+    );
+    await screen.shows('Your SSH key opens these hosts from now on.');
+    expect(JSON.stringify(screen.services.drafts)).not.toContain('hunter22');
+  });
+
+  test('tries a password on a host again that was skipped before it was known', async () => {
+    const { tried, options } = withPasswords();
+    const screen = drawWithHosts('hosts', HOSTS, options);
+    await screen.shows('needs a password: press Enter');
+    await screen.press(KEY.enter);
+    await screen.shows('Password of pi on pi1');
+    await screen.press(KEY.escape);
+    await screen.shows('Password of pi on pi2');
+    await screen.press('hunter22', KEY.enter);
+    expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
+    expect(tried).toEqual(['none', 'hunter22', '', '']);
+  });
+
+  test('logs in to all hosts as the user who is named beside the password', async () => {
+    const { tried, options } = withPasswords();
+    const hosts = HOSTS.map((each) => ({ ...each, ssh: {} }));
+    const screen = drawWithHosts('hosts', hosts, options);
+    await screen.shows('needs a password: press Enter');
+    await screen.press(KEY.enter);
+    await screen.shows('^N other user');
+    await screen.press('\x0e');
+    await screen.shows('Who logs in to the hosts?');
+    await screen.press('pi pi', KEY.enter);
+    await screen.matchesSnapshot('This cannot be a login name.');
+    await screen.press(KEY.clear, 'pi', KEY.enter);
+    await screen.shows('A password is needed to log in');
+    await screen.press('raspberry', KEY.enter);
+    expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
+    expect(screen.state().answers.hosts?.map(({ ssh }) => ssh.user)).toEqual(HOSTS.map(() => 'pi'));
+    expect(tried).toContain('raspberry');
+  });
+
+  test('asks for each password and installs no key if the user does not agree', async () => {
+    const { tried, installLoginKey, options } = withPasswords();
+    const screen = drawWithHosts('hosts', HOSTS.slice(0, 2), options);
+    await screen.shows('needs a password: press Enter');
+    await screen.press(KEY.enter);
+    await screen.shows('Password of pi on pi1');
+    await screen.press(KEY.tab, '\x0f', 'hunter33', KEY.enter);
+    await screen.shows('Password of pi on pi2');
+    await screen.press(KEY.tab, '\x0f', 'hunter44', KEY.enter);
+    expect(await waitForQuestion(screen, 'hosts')).toMatchObject({ id: 'topology' });
+    expect(tried).toEqual(['hunter33', 'hunter44']);
+    expect(installLoginKey).not.toHaveBeenCalled();
+  });
+});
+
+describe('a connection test', () => {
+  const OK: HostProbe = { state: 'ok', summary: 'Debian', warnings: [] };
+  const FAILED: HostProbe = { state: 'failed', what: 'refused', next: [] };
+
+  /** Three hosts whose tests end when the test says so. */
+  async function connect() {
+    const { calls, call } = holdCalls<Parameters<AppServices['probeHost']>, HostProbe>();
+    const screen = drawWithHosts('hosts', HOSTS, { cluster: { probeHost: call } });
+    await waitFor(() => expect(calls).toHaveLength(3));
+    return { ...screen, calls };
+  }
+
+  test('is replaced on t, and the late result of the first one is ignored', async () => {
+    const { calls, press, shows, text } = await connect();
+    await press(KEY.up, 't');
+    calls[2]?.resolve(FAILED);
+    calls[3]?.resolve(OK);
+    await shows(/pi3.*● Debian/);
+    expect(text()).not.toContain('refused');
+    expect(calls.map(({ args }) => args[2].aborted)).toEqual([false, false, true, false]);
+  });
+
+  test('is canceled when its host is removed, and when the wizard closes', async () => {
+    const { calls, press, close } = await connect();
+    await press(KEY.up, 'x');
+    expect(calls.map(({ args }) => args[2].aborted)).toEqual([false, false, true]);
+    close();
+    await waitFor(() => expect(calls.map(({ args }) => args[2].aborted)).toEqual([true, true, true]));
+  });
+
+  test.each([
+    ['once with a password that is for all hosts', [], OK, ['pi2', 'pi3']],
+    ['not without that consent', ['\x0f'], OK, []],
+    ['not if no host took the password', [], FAILED, []],
+  ])('that failed is repeated %s', async (_when, keys, first, repeated) => {
+    const { calls, press, shows } = await connect();
+    void calls[0]?.args[1].secret({ id: 'pi1', kind: 'ssh-password', prompt: 'Password of pi', retry: false });
+    await press(KEY.enter, ...keys, 'hunter22', KEY.enter);
+    for (const [index, { resolve }] of calls.entries()) resolve(index === 0 ? first : FAILED);
+    await settle();
+    for (const { resolve } of calls.slice(3)) resolve(FAILED);
+    await shows('Which hosts');
+    expect(calls.slice(3).map(({ args }) => args[0].name)).toEqual(repeated);
+  });
+
+  test('does not lead to the next question after the user has gone back to the list', async () => {
+    const { calls, press, shows, text, matchesSnapshot } = await connect();
+    await press(KEY.enter);
+    await matchesSnapshot('If a host needs anything else');
+    await press(KEY.escape);
+    for (const { resolve } of calls) resolve(OK);
+    await shows(/pi3.*● Debian/);
+    await settle(100);
+    expect(text()).toContain('Which hosts');
+  });
+
+  test('is repeated with another user only where the former one was refused', async () => {
+    const { calls, press, shows } = await connect();
+    await press(KEY.enter);
+    calls[0]?.resolve(OK);
+    void calls[1]?.args[1].secret({ id: 'pi2', kind: 'ssh-password', prompt: 'Password of pi', retry: false });
+    await shows('^N other user');
+    await press('\x0e', KEY.clear, 'admin', KEY.enter);
+    expect(calls.slice(3).map(({ args: [{ name, ssh }] }) => `${ssh?.user}@${name}`)).toEqual([
+      'admin@pi2',
+      'admin@pi3',
+    ]);
+  });
+});

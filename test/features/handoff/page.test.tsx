@@ -1,0 +1,93 @@
+/** The app's page that connects a program to a cluster. */
+
+import { describe, expect, test, vi } from 'vitest';
+import type { AppServices } from '../../../components/services.ts';
+import { WizardError } from '../../../src/base/errors.ts';
+import { HANDOFFS } from '../../../src/handoff/types.ts';
+import { openCluster, refuse } from '../../components/cluster-page.ts';
+import { KEY } from '../../components/draw.tsx';
+import { fakeCluster } from '../../terminal/fixtures/cluster.ts';
+
+describe('the hand-off page', () => {
+  test('offers every kind and format of the handoff command', async () => {
+    const seen = new Set<string>();
+    const renderHandoff: AppServices['renderHandoff'] = async (_name, kind, format) => {
+      seen.add(kind);
+      return { content: `${kind} ${format}`, notes: [] };
+    };
+    const screen = await openCluster({ cluster: { renderHandoff } }, 'p');
+    for (const form of [
+      'etcdctl env',
+      'kubeadm v1beta4',
+      'k3s config',
+      'prometheus scrape',
+      'dns routeros',
+      'dns hosts',
+      'patroni etcd3',
+    ]) {
+      await screen.press(KEY.enter);
+      await screen.shows(form);
+      await screen.shows(`etcd-wizard handoff ${form.replace(' ', ' homelab --format ')}`);
+      await screen.press(KEY.escape, KEY.down);
+    }
+    expect([...seen].sort()).toEqual([...HANDOFFS].sort());
+    await screen.press(KEY.up, KEY.up, KEY.up, KEY.enter, KEY.tab);
+    await screen.shows('dns dnsmasq');
+  });
+
+  test('starts text in the first column and scrolls long lines sideways', async () => {
+    const screen = await openCluster({ columns: 60, rows: 20 }, 'p', KEY.enter);
+    await screen.shows('Checked from here: 3 of 3');
+    expect(screen.lines().some((line) => line.startsWith('export ETCDCTL_ENDPOINTS=https://etcd.az1'))).toBe(true);
+    await screen.press(KEY.right, 'l');
+    await screen.shows('1.home:2379,https://etcd.az2.home:2379');
+    await screen.press('l');
+    await screen.shows('https://etcd.az3.home:2379');
+    expect(screen.text()).toContain('  eval "$(etcd-wizard handoff etcdctl homelab)"');
+    await screen.press(KEY.tab);
+    await screen.shows('[profile]');
+  });
+
+  test('shows its text before the member check ends and saves it to the chosen file', async () => {
+    const saveText = vi.fn(fakeCluster().saveText);
+    const renderHandoff = vi.fn<AppServices['renderHandoff']>(async (_name, _kind, _format, check) =>
+      check ? new Promise(() => {}) : { content: 'endpoints', notes: [] },
+    );
+    const screen = await openCluster({ cluster: { renderHandoff, saveText } }, 'p', KEY.enter);
+    await screen.shows('endpoints');
+    await screen.shows('trying its files on every member');
+    await screen.press('s');
+    await screen.shows('File: ./homelab-etcdctl.env');
+    await screen.press(KEY.enter);
+    await screen.shows('Only you can read it (0600)');
+    expect(saveText.mock.calls).toEqual([['./homelab-etcdctl.env', 'endpoints', false]]);
+  });
+
+  test('reports a failure and returns on Esc', async () => {
+    const renderHandoff: AppServices['renderHandoff'] = async () => {
+      throw new WizardError('bad-input', 'The bundle cannot be read.');
+    };
+    const screen = await openCluster({ cluster: { renderHandoff } }, 'p', KEY.enter);
+    await screen.shows('✗ The bundle cannot be read.');
+    expect(screen.text()).not.toContain('s save');
+    await screen.press(KEY.escape);
+    await screen.shows('Hosts file');
+  });
+});
+
+test('the list of programs and the text for etcdctl fit every window', async () => {
+  const screen = await openCluster({}, 'p');
+  await screen.matchesSnapshot('Hosts file');
+  await screen.press(KEY.enter);
+  await screen.shows('Checked from here');
+  await screen.matchesSnapshot('export ETCDCTL_ENDPOINTS=');
+});
+
+test('saving needs a path, and shows a write error beside the field', async () => {
+  const screen = await openCluster({ cluster: { saveText: refuse('The disk is full.') } }, 'p', KEY.enter);
+  await screen.shows('s save');
+  await screen.press('s', KEY.clear, KEY.enter);
+  await screen.shows('Type a path');
+  await screen.press('a.env', KEY.enter);
+  await screen.shows(/File: a\.env.*The disk is full/s);
+});

@@ -1,0 +1,132 @@
+/** The members of a saved cluster in the app, and the form for a member's host. */
+
+import { describe, expect, test, vi } from 'vitest';
+import { MemberForm, type MemberFormProps } from '../../../components/features/members/form.tsx';
+import type { AppServices } from '../../../components/services.ts';
+import { WizardError } from '../../../src/base/errors.ts';
+import { expectLoadError, openCluster, refuse } from '../../components/cluster-page.ts';
+import { draw, KEY } from '../../components/draw.tsx';
+import { CLUSTER, toLoadedProfile } from '../../terminal/fixtures/cluster.ts';
+import { fakeHealth, fakeMember } from '../../terminal/fixtures/health.ts';
+
+describe('the members page', () => {
+  test('shows each member with its role and warnings, and the form to add one', async () => {
+    const health = fakeHealth([
+      fakeMember('pi1', { role: 'leader' }),
+      fakeMember('pi2', { up: false, remarks: ['connection refused'] }),
+    ]);
+    const openHealth = async () => ({ title: '', sample: async () => health, close() {} });
+    const screen = await openCluster({ services: { openHealth } }, 'm');
+    await screen.matchesSnapshot('connection refused');
+    await screen.press('a');
+    await screen.matchesSnapshot('Where is its host?');
+  });
+
+  test('shows members from the profile while their roles are loading', async () => {
+    const screen = await openCluster({ services: { openHealth: () => new Promise(() => {}) } }, 'm');
+    await screen.shows('asking the members for their roles');
+    expect(screen.text()).toMatch(/pi2 +10\.0\.21\.1 +az2 +· asking +etcd\.az2\.home/);
+  });
+
+  test('explains why the member roles are unknown', async () => {
+    const openHealth = async () => {
+      throw new WizardError('not-looked', 'No client certificate of homelab is on this machine.');
+    };
+    const screen = await openCluster({ services: { openHealth } }, 'm');
+    await screen.shows('No client certificate of homelab is on this machine.');
+    expect(screen.text()).toMatch(/pi2 +10\.0\.21\.1 +az2 +not known/);
+  });
+
+  test('adds, replaces and removes members, with the plan first', async () => {
+    const operate = vi.fn<AppServices['operate']>(async () => ({ outcome: 'declined', summary: [] }));
+    const screen = await openCluster({ services: { operate } }, 'm');
+    await screen.shows('● leader');
+    await screen.press('a');
+    await screen.shows('Where is its host?');
+    await screen.press('10.0.21.1', KEY.enter);
+    await screen.shows('10.0.21.1 is already the address of pi2.');
+    await screen.press(KEY.clear, 'pi@10.0.41.1', KEY.enter);
+    await screen.shows('Nothing was changed.');
+    await screen.press(KEY.down, 'r');
+    await screen.matchesSnapshot('On which host does it come back?');
+    await screen.press(KEY.enter);
+    await screen.shows('Nothing was changed.');
+    await screen.press('x');
+    await screen.shows('Nothing was changed.');
+    await screen.press(KEY.down, 'c');
+    await screen.matchesSnapshot('new address of pi2');
+    await screen.press(KEY.clear, 'pi@10.0.22.1', KEY.enter);
+    await screen.shows('Nothing was changed.');
+    expect(operate.mock.calls.map(([, operation]) => 'edit' in operation && operation.edit)).toMatchObject([
+      { verb: 'add', name: 'pi4', address: 'pi@10.0.41.1' },
+      { verb: 'replace', name: 'pi2', newName: 'pi2', address: '10.0.21.1' },
+      { verb: 'remove', name: 'pi1' },
+      { verb: 'update', name: 'pi2', address: 'pi@10.0.22.1' },
+    ]);
+    // All of its names stay.
+    expect(operate.mock.calls[1]?.[1]).not.toHaveProperty('edit.dnsName');
+  });
+
+  test('opens the details of the selected member on Enter', async () => {
+    const screen = await openCluster({}, 'm');
+    await screen.shows('● leader');
+    await screen.press(KEY.down, KEY.enter);
+    await screen.shows('2 of 3');
+    expect(screen.text()).toContain('leader: every write goes through it');
+  });
+
+  test('closes its connections after a sample that fails', async () => {
+    const close = vi.fn();
+    const openHealth = async () => ({ title: '', sample: refuse('It is gone.'), close });
+    await (await openCluster({ services: { openHealth } }, 'm')).shows('It is gone.');
+    expect(close).toHaveBeenCalledOnce();
+  });
+
+  test('says why the profile cannot be read', () => expectLoadError('loadProfile', 'm'));
+});
+
+const { profile } = toLoadedProfile(CLUSTER);
+
+/** @returns the edit, or else what the form says below its field */
+async function type(text: string | undefined, member: Partial<MemberFormProps>): Promise<unknown> {
+  const onDone = vi.fn();
+  const form = draw(<MemberForm {...{ profile, onDone, onCancel() {}, ...member }} />);
+  await form.press(...(text === undefined ? [] : [KEY.clear, text]), KEY.enter);
+  return onDone.mock.calls[0]?.[0] ?? /▲.*|⏎.*/.exec(form.text())?.[0].trim() ?? 'no key for the plan';
+}
+
+test.each<[string, Partial<MemberFormProps>, Record<string, unknown>]>([
+  [
+    'one more',
+    {},
+    {
+      'pi@10.0.41.1': { verb: 'add', name: 'pi4', address: 'pi@10.0.41.1' },
+      'attic=10.0.41.1': { verb: 'add', name: 'attic', address: '10.0.41.1' },
+      '10.0.41.1 10.0.51.1': '▲ Type one host, such as pi@10.0.11.4.',
+      '10.0.11.1': '▲ 10.0.11.1 is already the address of pi1.',
+      ' ': 'no key for the plan',
+    },
+  ],
+  [
+    'a replaced one',
+    { member: 'pi2' },
+    {
+      '': { verb: 'replace', name: 'pi2', newName: 'pi2', address: '10.0.21.1' },
+      'pi2=pi@10.0.22.1': { verb: 'replace', name: 'pi2', newName: 'pi2', address: 'pi@10.0.22.1' },
+      'attic=10.0.22.1': { verb: 'replace', name: 'pi2', newName: 'attic', address: '10.0.22.1' },
+      '10.0.31.1': '▲ 10.0.31.1 is already the address of pi3.',
+    },
+  ],
+  [
+    'one that has moved',
+    { member: 'pi2', hasMoved: true },
+    {
+      '10.0.22.1': { verb: 'update', name: 'pi2', address: '10.0.22.1' },
+      'pi@10.0.22.1:2222': { verb: 'update', name: 'pi2', address: 'pi@10.0.22.1:2222' },
+    },
+  ],
+])('the host of %s', async (_name, member, answers) => {
+  const given: Record<string, unknown> = {};
+  for (const text of Object.keys(answers)) given[text] = await type(text === '' ? undefined : text, member);
+  expect(given).toEqual(answers);
+});
