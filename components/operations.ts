@@ -1,7 +1,6 @@
 /** What the screens can start on a saved cluster, and the values they propose for it. */
 
-import type { Change } from '../src/keys/folder.ts';
-import type { KeyTable } from '../src/keys/snapshot-keys.ts';
+import type { Change, KeyTable } from '../src/etcd/key-folder.ts';
 import type { ProfileFile } from '../src/profile/schema.ts';
 import type { DoctorReport } from './doctor-services.ts';
 

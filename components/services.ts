@@ -1,12 +1,12 @@
 /** Services of the Ink app. Commands provide them, so that components access neither hosts nor files. */
 
 import type { EtcdSource } from '../src/etcd/packages.ts';
-import type { HandoffKind, Rendered } from '../src/handoff/types.ts';
 import type { ProfileStatus } from '../src/health/status.ts';
 import type { HealthSource } from '../src/health/types.ts';
 import type { RunEvent } from '../src/plan/events.ts';
 import type { ExpiryRow } from '../src/plan/expiry-table.ts';
 import type { Interaction, RunContext } from '../src/plan/interaction.ts';
+import type { HandoffKind, Rendered } from '../src/profile/handoffs.ts';
 import type { ProfileFile } from '../src/profile/schema.ts';
 import type { LoadedProfile } from '../src/profile/store.ts';
 import type { HostLookups } from '../src/wizard/host-lookups.ts';

@@ -3,10 +3,15 @@ import { requireMemberAccess } from '../engine/prove.ts';
 import { listMembers } from '../etcd/members.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import { getQuota } from '../health/database-size.ts';
-import type { NamedTarget } from '../keys/ask-cluster.ts';
+import type { ClusterTarget } from '../health/wait.ts';
 import type { Profile } from '../profile/schema.ts';
 import { ClusterState } from '../state/cluster.ts';
 import { SshTunnels } from './health-source.ts';
+
+export interface NamedTarget extends ClusterTarget {
+  cluster: string;
+  commands: { health: string };
+}
 
 /**
  * The members of a profile, asked with this machine's client certificate, through SSH where there is no direct route.

@@ -1,6 +1,6 @@
 /** Programs that will use the cluster, and the client certificates they need. */
 import { t } from '../base/language.ts';
-import { OWN_CLIENT } from '../handoff/types.ts';
+import { OWN_CLIENT } from '../profile/handoffs.ts';
 import { isStaticPod } from './static-pod.ts';
 import type { Answers, Choice, Consumer } from './types.ts';
 

@@ -1,6 +1,6 @@
 /** The reminder, taken apart as RFC 5545 says. A calendar's own library reads it in calendar.system.test.ts. */
 import { describe, expect, it } from 'vitest';
-import { isReminder, type ReminderInput, renderReminder } from '../../src/handoff/calendar.ts';
+import { isReminder, type ReminderInput, renderReminder } from '../../src/features/certs/render/calendar.ts';
 import type { ExpiryRow } from '../../src/plan/expiry-table.ts';
 import { DAY, NOW, row } from '../terminal/fixtures/cluster.ts';
 

@@ -2,10 +2,10 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
-import { renderK3s } from '../../src/handoff/k3s.ts';
-import { renderKubeadm } from '../../src/handoff/kubeadm.ts';
-import { getInstallPlace } from '../../src/handoff/places.ts';
-import { renderPrometheus } from '../../src/handoff/prometheus.ts';
+import { renderK3s } from '../../src/features/handoff/render/k3s.ts';
+import { renderKubeadm } from '../../src/features/handoff/render/kubeadm.ts';
+import { getInstallPlace } from '../../src/features/handoff/render/places.ts';
+import { renderPrometheus } from '../../src/features/handoff/render/prometheus.ts';
 import type { Profile } from '../../src/profile/schema.ts';
 import { getLayout } from '../../src/runtimes/layout.ts';
 import { run } from '../setup/process.ts';

@@ -1,9 +1,9 @@
 /** Records in each server's own words; what the servers make of them: dns-servers.test.ts. */
 import { describe, expect, it } from 'vitest';
-import { renderDns } from '../../src/handoff/dns.ts';
-import { renderHostsBlock, replaceHostsBlock } from '../../src/handoff/hosts-file.ts';
-import type { HandoffInput } from '../../src/handoff/types.ts';
+import { renderDns } from '../../src/features/handoff/render/dns.ts';
+import { renderHostsBlock, replaceHostsBlock } from '../../src/features/handoff/render/hosts-file.ts';
 import { formatReverseName } from '../../src/pki/ip.ts';
+import type { HandoffInput } from '../../src/profile/handoffs.ts';
 import { profileWith } from './profile.ts';
 
 const { hosts } = profileWith();

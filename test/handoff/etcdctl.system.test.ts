@@ -3,7 +3,11 @@ import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { renderEtcdctlCommand, renderEtcdctlEnvironment, renderProfileScript } from '../../src/handoff/etcdctl.ts';
+import {
+  renderEtcdctlCommand,
+  renderEtcdctlEnvironment,
+  renderProfileScript,
+} from '../../src/features/handoff/render/etcdctl.ts';
 import { TestCluster } from '../health/cluster.ts';
 import { findEtcd } from '../setup/etcd.ts';
 import { run, waitFor } from '../setup/process.ts';

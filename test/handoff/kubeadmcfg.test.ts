@@ -1,7 +1,7 @@
 /** kubeadm's file for one member: its fields, and that kubeadm would make of it the manifest and the names that we do. */
 import { describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { findRefusedNames, renderKubeadmcfg } from '../../src/handoff/kubeadmcfg.ts';
+import { findRefusedNames, renderKubeadmcfg } from '../../src/features/handoff/render/kubeadmcfg.ts';
 import { listLeafSpecs } from '../../src/plan/leaves.ts';
 import { getLayout } from '../../src/runtimes/layout.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';

@@ -7,7 +7,7 @@ import {
   renderTask,
   renderTimerUnits,
   type TimerJob,
-} from '../../src/handoff/renewal-timer.ts';
+} from '../../src/features/certs/render/renewal-timer.ts';
 
 const JOB: TimerJob = {
   cluster: 'homelab',

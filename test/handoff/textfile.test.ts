@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { DUE_METRIC, EXPIRY_METRIC } from '../../src/handoff/prometheus-alerts.ts';
-import { renderTextfile } from '../../src/handoff/textfile.ts';
+import { renderTextfile } from '../../src/features/certs/render/textfile.ts';
+import { DUE_METRIC, EXPIRY_METRIC } from '../../src/features/handoff/render/prometheus-alerts.ts';
 import type { ExpiryRow } from '../../src/plan/expiry-table.ts';
 import { certificate } from '../health/samples.ts';
 

@@ -16,11 +16,11 @@ import {
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import CORRECT_MODES from '../../src/engine/apply/correct-modes.sh';
+import PLACE_DATA from '../../src/features/snapshots/restore/place-data.sh';
 import { measureFsync } from '../../src/hosts/disk.ts';
 import { gatherFacts, inspectHost } from '../../src/hosts/facts.ts';
 import { createLocalTransport } from '../../src/hosts/local.ts';
 import FIND_TOOLS from '../../src/hosts/scripts/find-tools.sh';
-import PLACE_DATA from '../../src/hosts/scripts/place-data.sh';
 import SD_CARDS from '../../src/hosts/scripts/sd-cards.sh';
 import { run } from '../setup/process.ts';
 import { file, put, versioned } from './bundles.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { askCluster } from '../../src/keys/ask-cluster.ts';
+import { askCluster } from '../../src/features/snapshots/keys/ask-cluster.ts';
 import { startFakeEtcd } from '../health/fake-etcd.ts';
 
 const startTarget = async () => ({

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { compareKeys } from '../../src/keys/compare.ts';
-import { type Change, listFolder } from '../../src/keys/folder.ts';
-import { formatKey, parseKey } from '../../src/keys/key-text.ts';
-import type { KeyTable } from '../../src/keys/snapshot-keys.ts';
+import type { KeyTable } from '../../src/etcd/key-folder.ts';
+import { type Change, listFolder } from '../../src/etcd/key-folder.ts';
+import { formatKey, parseKey } from '../../src/etcd/key-text.ts';
+import { compareKeys } from '../../src/features/snapshots/keys/compare.ts';
 
 const tableOf = (names: readonly string[]): KeyTable =>
   new Map(names.map((name, index) => [name, { revision: index + 2, bytes: 10, place: index }]));

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { ChosenKey } from '../../src/keys/chosen.ts';
-import { parseObject } from '../../src/keys/kubernetes.ts';
-import { arrangeByOwner, findMissingOwners } from '../../src/keys/owners.ts';
+import type { ChosenKey } from '../../src/features/snapshots/keys/chosen.ts';
+import { parseObject } from '../../src/features/snapshots/keys/kubernetes.ts';
+import { arrangeByOwner, findMissingOwners } from '../../src/features/snapshots/keys/owners.ts';
 import { type ObjectFacts, storedObject } from './fixtures.ts';
 
 const [SET, JOB] = [

@@ -1,7 +1,7 @@
 import { stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openReplacedValues, readReplacedValues } from '../../src/keys/replaced-values.ts';
+import { openReplacedValues, readReplacedValues } from '../../src/features/snapshots/keys/replaced-values.ts';
 import { createFolder } from '../create-folder.ts';
 
 const folder = createFolder();

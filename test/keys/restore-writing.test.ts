@@ -5,9 +5,9 @@ import { expect, it } from 'vitest';
 import { asWizardError } from '../../src/base/errors.ts';
 import { createEtcdError, EndpointError } from '../../src/etcd-client/failure.ts';
 import type { Replacement } from '../../src/etcd-client/key-client.ts';
+import { type Choice, chooseNames, type KeysClient } from '../../src/features/snapshots/keys/chosen.ts';
+import { type KeysRequest, readKeysPlan, restoreKeys } from '../../src/features/snapshots/keys/restore.ts';
 import { retryChange } from '../../src/health/change.ts';
-import { type Choice, chooseNames, type KeysClient } from '../../src/keys/chosen.ts';
-import { type KeysRequest, readKeysPlan, restoreKeys } from '../../src/keys/restore.ts';
 import { createFolder } from '../create-folder.ts';
 import { storedObject } from './fixtures.ts';
 

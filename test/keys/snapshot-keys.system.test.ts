@@ -3,9 +3,9 @@ import { open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
+import { compareKeys } from '../../src/features/snapshots/keys/compare.ts';
+import { SnapshotKeys } from '../../src/features/snapshots/keys/snapshot-keys.ts';
 import { waitForQuorum } from '../../src/health/wait.ts';
-import { compareKeys } from '../../src/keys/compare.ts';
-import { SnapshotKeys } from '../../src/keys/snapshot-keys.ts';
 import { TestCluster } from '../health/cluster.ts';
 import { type EtcdVersion, findEtcd } from '../setup/etcd.ts';
 

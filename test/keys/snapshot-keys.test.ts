@@ -2,8 +2,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openKeys } from '../../src/keys/open.ts';
-import { SnapshotKeys } from '../../src/keys/snapshot-keys.ts';
+import { openKeys } from '../../src/features/snapshots/keys/open.ts';
+import { SnapshotKeys } from '../../src/features/snapshots/keys/snapshot-keys.ts';
 import { writeSnapshot } from '../etcd/database-file.ts';
 import { MemoryCluster } from '../support/memory-cluster.ts';
 

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { renderKubeadmcfg } from '../../src/handoff/kubeadmcfg.ts';
+import { renderKubeadmcfg } from '../../src/features/handoff/render/kubeadmcfg.ts';
 import { getLayout } from '../../src/runtimes/layout.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { profileOf } from '../etcd/fixtures.ts';

@@ -1,6 +1,6 @@
 /** Names on hosts whose /etc/hosts cloud-init rewrites at every boot. */
 import { expect, it } from 'vitest';
-import { editHostsFiles } from '../../src/handoff/hosts-file.ts';
+import { editHostsFiles } from '../../src/features/handoff/render/hosts-file.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { factsOf, healthyWorld, newWorld, rootFile, type World } from './fixtures.ts';
 

@@ -3,7 +3,7 @@
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
 import { nameProgram } from '../../../src/base/program-name.ts';
-import type { HandoffKind } from '../../../src/handoff/types.ts';
+import type { HandoffKind } from '../../../src/profile/handoffs.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { accent, BLANK, bold, dim, type Line, line, paragraph, renderError, spinner, width } from '../../lines.ts';
 import { MenuScreen } from '../../screens/menu-screen.tsx';

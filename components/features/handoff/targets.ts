@@ -1,6 +1,6 @@
 /** Programs that use a cluster, and the formats of their configuration. */
 import { t } from '../../../src/base/language.ts';
-import { FORMATS, type HandoffKind } from '../../../src/handoff/types.ts';
+import { FORMATS, type HandoffKind } from '../../../src/profile/handoffs.ts';
 
 export interface HandoffTarget {
   title: string;

@@ -1,8 +1,8 @@
 /** The keys in a snapshot, like folders: some are marked, and only these come back. */
 import { type ReactNode, useState } from 'react';
 import { t } from '../../../src/base/language.ts';
-import type { FolderEntry } from '../../../src/keys/folder.ts';
-import { formatKey } from '../../../src/keys/key-text.ts';
+import type { FolderEntry } from '../../../src/etcd/key-folder.ts';
+import { formatKey } from '../../../src/etcd/key-text.ts';
 import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';

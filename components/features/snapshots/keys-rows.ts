@@ -1,8 +1,8 @@
 /** A folder of a snapshot's keys, as screen and plain menu list it. */
 import { formatCount } from '../../../src/base/format.ts';
 import { t } from '../../../src/base/language.ts';
-import { type FolderEntry, listFolder } from '../../../src/keys/folder.ts';
-import { formatKey } from '../../../src/keys/key-text.ts';
+import { type FolderEntry, listFolder } from '../../../src/etcd/key-folder.ts';
+import { formatKey } from '../../../src/etcd/key-text.ts';
 import { formatBytes } from '../../../src/terminal/units.ts';
 import type { OpenedSnapshot } from '../../operations.ts';
 

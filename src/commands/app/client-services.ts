@@ -3,8 +3,8 @@ import type { ClientSource, DoctorJob, DoctorReport, DoctorServices } from '../.
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { ReportSection } from '../../doctor/report/sections.ts';
+import { listClientHosts } from '../../features/handoff/render/places.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { listClientHosts } from '../../handoff/places.ts';
 import { openProfile } from '../../profile/store.ts';
 import { inspectClient } from '../doctor/client.ts';
 import { resolveLogin } from '../doctor/find-clients.ts';

@@ -40,6 +40,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
     ...createWizardLookups(io),
     ...createProbeServices(io, remembered),
     ...createCertificateServices(io),
+    ...createPageServices(io),
     clusterActions: CLUSTER_MENU,
     isStopping: () => stopping > 0,
     waitForCleanup: async () => void (await Promise.all([...windingDown, kept])),
@@ -57,10 +58,6 @@ export function createAppServices(io: CommandIo): DisposableServices {
     saveDraft: (draft) => {
       kept = keepDraft(draft);
       return kept;
-    },
-    async renderHandoff(name, kind, format, check) {
-      const { renderForApp } = await import('../../features/handoff/run.ts');
-      return renderForApp(io, kind, name, { format, check });
     },
     async saveText(file, text, replace) {
       const target = resolve(expandHome(file));
@@ -97,21 +94,7 @@ export function createAppServices(io: CommandIo): DisposableServices {
       runToOutcome(run.emit, () =>
         operate(io, name, operation, { ...run, interaction: remembered.wrap(run.interaction) }),
       ),
-    listSnapshots: async (name) => (await import('../../features/snapshots/proposals.ts')).listSnapshots(io, name),
-    openSnapshot: async (name, file) =>
-      (await import('../../features/snapshots/proposals.ts')).openSnapshot(io, name, file),
     checkOperation: (name, operation) => checkOperation(io, name, operation),
-    listUpgrades: async (name) => (await import('../../features/upgrade/releases.ts')).listUpgrades(io, name),
-    async readRunningCluster({ hosts, caKey }, interaction, onReading, signal) {
-      const { readRunningCluster, splitLogins, splitPaths } = await import('../../features/adopt/adoption.ts');
-      return readRunningCluster(io, {
-        hosts: splitLogins(hosts),
-        caKey: splitPaths(caKey),
-        interaction,
-        onReading,
-        signal,
-      });
-    },
     fixEmbedded: (operation, run) =>
       runToOutcome(run.emit, async () => {
         if (tried === undefined) throw new Error(t`nothing of try runs any more`);
@@ -133,6 +116,30 @@ export function createAppServices(io: CommandIo): DisposableServices {
     },
   };
 }
+
+/** What the pages of features read. */
+const createPageServices = (
+  io: CommandIo,
+): Pick<AppServices, 'listSnapshots' | 'openSnapshot' | 'listUpgrades' | 'readRunningCluster' | 'renderHandoff'> => ({
+  listSnapshots: async (name) => (await import('../../features/snapshots/proposals.ts')).listSnapshots(io, name),
+  openSnapshot: async (name, file) =>
+    (await import('../../features/snapshots/proposals.ts')).openSnapshot(io, name, file),
+  listUpgrades: async (name) => (await import('../../features/upgrade/releases.ts')).listUpgrades(io, name),
+  async readRunningCluster({ hosts, caKey }, interaction, onReading, signal) {
+    const { readRunningCluster, splitLogins, splitPaths } = await import('../../features/adopt/adoption.ts');
+    return readRunningCluster(io, {
+      hosts: splitLogins(hosts),
+      caKey: splitPaths(caKey),
+      interaction,
+      onReading,
+      signal,
+    });
+  },
+  async renderHandoff(name, kind, format, check) {
+    const { renderForApp } = await import('../../features/handoff/run.ts');
+    return renderForApp(io, kind, name, { format, check });
+  },
+});
 
 /** Emits the outcome of a run as an event. Never rejects: an error becomes an outcome. */
 async function runToOutcome(emit: Emit, run: () => Promise<RunResult>): Promise<RunResult> {

@@ -14,12 +14,12 @@ import { head, type ReportSection, text } from '../../doctor/report/sections.ts'
 import { writeBundle } from '../../features/certs/run.ts';
 import { findBundle } from '../../features/handoff/check.ts';
 import { installFiles } from '../../features/handoff/consumers.ts';
+import { getInstallPlace, getOtherPlace, type InstallPlace } from '../../features/handoff/render/places.ts';
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { getInstallPlace, getOtherPlace, type InstallPlace } from '../../handoff/places.ts';
-import { type ClientFiles, type ConsumerKind, OWN_CLIENT } from '../../handoff/types.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import { verifyLikeGo } from '../../pki/verify.ts';
+import { type ClientFiles, type ConsumerKind, OWN_CLIENT } from '../../profile/handoffs.ts';
 import { openProfile } from '../../profile/store.ts';
 import { confirmAction } from '../../runner/confirm.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';

@@ -41,27 +41,9 @@ export function buildProfile(
   const all: (FailedMember & Partial<FoundMember>)[] = [...members, ...failed].sort((a, b) =>
     a.listed.name.localeCompare(b.listed.name, 'en', { numeric: true }),
   );
-  const problems = all.flatMap(({ listed }) => [
-    ...(MEMBER_NAME.test(listed.name)
-      ? []
-      : [t`The member name "${listed.name}" has other characters than letters, digits, "-", "_" and ".".`]),
-    ...(listed.peerUrls.length === 1
-      ? []
-      : [t`${listed.name} has ${listed.peerUrls.length} peer URLs; a profile has one for each member.`]),
-  ]);
-  const twins = all.filter(({ listed }, index) => all.findIndex((each) => each.listed.name === listed.name) < index);
-  if (twins.length > 0)
-    problems.push(
-      t`Several members are named "${twins[0]?.listed.name}". Give each a --name of its own and restart it first.`,
-    );
+  assertNamesFit(all);
   const peerHosts = all.map(({ listed }) => getHost(listed.peerUrls[0]));
   const byName = peerHosts.filter((each) => isIP(each) === 0);
-  if (byName.length > 0 && byName.length < peerHosts.length)
-    problems.push(
-      t`Some members are known by name (${formatList(byName)}), others by address. A profile has one of both.`,
-    );
-  if (problems.length > 0) throw new AdoptionError(problems);
-
   const clientPort = pickCommon(members.map(({ running }) => getClientPort(running))) ?? 2379;
   const peerPort = pickCommon(all.map(getPeerPort)) ?? 2380;
   const dataDir = pickCommon(members.map(({ running }) => running.dataDir)) ?? '';
@@ -143,6 +125,30 @@ export function buildProfile(
     dropped: [...dropped, ...names.dropped],
     ...(vault?.vaultCa !== undefined && { vaultCa: vault.vaultCa }),
   };
+}
+
+/** @throws AdoptionError for member names and peer URLs that a profile cannot express */
+function assertNamesFit(all: readonly FailedMember[]): void {
+  const problems = all.flatMap(({ listed }) => [
+    ...(MEMBER_NAME.test(listed.name)
+      ? []
+      : [t`The member name "${listed.name}" has other characters than letters, digits, "-", "_" and ".".`]),
+    ...(listed.peerUrls.length === 1
+      ? []
+      : [t`${listed.name} has ${listed.peerUrls.length} peer URLs; a profile has one for each member.`]),
+  ]);
+  const twins = all.filter(({ listed }, index) => all.findIndex((each) => each.listed.name === listed.name) < index);
+  if (twins.length > 0)
+    problems.push(
+      t`Several members are named "${twins[0]?.listed.name}". Give each a --name of its own and restart it first.`,
+    );
+  const peerHosts = all.map(({ listed }) => getHost(listed.peerUrls[0]));
+  const byName = peerHosts.filter((each) => isIP(each) === 0);
+  if (byName.length > 0 && byName.length < peerHosts.length)
+    problems.push(
+      t`Some members are known by name (${formatList(byName)}), others by address. A profile has one of both.`,
+    );
+  if (problems.length > 0) throw new AdoptionError(problems);
 }
 
 /** @param folder where the CAs' certificates will lie on this machine */

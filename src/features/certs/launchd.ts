@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { getUnitName, renderLaunchAgent } from '../../handoff/renewal-timer.ts';
 import { writeAtomic } from '../../state/files.ts';
+import { getUnitName, renderLaunchAgent } from './render/renewal-timer.ts';
 import type { Run, Scheduler } from './scheduler-types.ts';
 
 /** @param sshAgent of the login session */

@@ -12,7 +12,6 @@ import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
 import { formatTable } from '../../frontends/text.ts';
-import { renderTextfile } from '../../handoff/textfile.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { Rotation } from '../../plan/controller-state.ts';
 import { buildExpiryTable, type ExpiryRow } from '../../plan/expiry-table.ts';
@@ -31,6 +30,7 @@ import { ClusterState } from '../../state/cluster.ts';
 import { writeAtomic } from '../../state/files.ts';
 import { formatIssuedClients, listIssuedClients } from './clients.ts';
 import { writeReminder } from './reminder.ts';
+import { renderTextfile } from './render/textfile.ts';
 
 interface FailedHost {
   host: string;

@@ -6,11 +6,11 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { isReminder, renderReminder } from '../../handoff/calendar.ts';
 import type { ExpiryRow } from '../../plan/expiry-table.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
+import { isReminder, renderReminder } from './render/calendar.ts';
 
 interface ReminderRequest {
   /** The profile as typed by the user. */

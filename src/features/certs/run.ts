@@ -7,13 +7,13 @@ import { quote } from '../../base/quote.ts';
 import { listMembers } from '../../etcd/members.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { renderEtcdctlCommand } from '../../handoff/etcdctl.ts';
 import { inspectCertificate } from '../../pki/certificate.ts';
 import { openProfile } from '../../profile/store.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
 import { readLastPack } from '../../state/last-pack.ts';
 import { readSecretFile } from '../../state/secret-file.ts';
+import { renderEtcdctlCommand } from '../handoff/render/etcdctl.ts';
 import { replayOperation } from '../replay/operations.ts';
 import type { TextfileOptions } from './textfile.ts';
 

@@ -1,4 +1,4 @@
-import type { TimerJob } from '../../handoff/renewal-timer.ts';
+import type { TimerJob } from './render/renewal-timer.ts';
 
 /** What starts jobs of the user on this computer. */
 export interface Scheduler {

@@ -8,16 +8,16 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { isWindows } from '../../base/system.ts';
 import type { CommandIo } from '../../frontends/io.ts';
+import { createLocalTransport } from '../../hosts/local.ts';
+import { writeAtomic } from '../../state/files.ts';
+import { createLaunchdScheduler } from './launchd.ts';
 import {
   addToCrontab,
   getUnitName,
   removeFromCrontab,
   renderTimerUnits,
   type TimerJob,
-} from '../../handoff/renewal-timer.ts';
-import { createLocalTransport } from '../../hosts/local.ts';
-import { writeAtomic } from '../../state/files.ts';
-import { createLaunchdScheduler } from './launchd.ts';
+} from './render/renewal-timer.ts';
 import type { Run, Scheduler } from './scheduler-types.ts';
 import { createTaskScheduler } from './task-scheduler.ts';
 

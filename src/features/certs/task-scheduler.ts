@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import { getUnitName, renderTask } from '../../handoff/renewal-timer.ts';
 import { writeAtomic } from '../../state/files.ts';
+import { getUnitName, renderTask } from './render/renewal-timer.ts';
 import type { Scheduler } from './scheduler-types.ts';
 
 /** @returns why it failed */

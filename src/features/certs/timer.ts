@@ -10,7 +10,6 @@ import { openOwnCa } from '../../ca/own.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
-import type { TimerJob } from '../../handoff/renewal-timer.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
 import { isPath, type LoadedProfile, openProfile } from '../../profile/store.ts';
 import { confirmAction, reportDeclined } from '../../runner/confirm.ts';
@@ -19,6 +18,7 @@ import { loadSecretFiles } from '../../runner/converge.ts';
 import { probeAuthority } from '../../runner/probe-authority.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readCertificateTable } from './list.ts';
+import type { TimerJob } from './render/renewal-timer.ts';
 import { findScheduler } from './scheduler.ts';
 import { type TextfileOptions, updateTextfile } from './textfile.ts';
 

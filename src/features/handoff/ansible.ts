@@ -7,7 +7,6 @@ import { quote } from '../../base/quote.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction, shortenPreflightError } from '../../frontends/run.ts';
-import { type CaPaths, renderAnsible } from '../../handoff/ansible/render.ts';
 import type { Emit } from '../../plan/events.ts';
 import type { Plan } from '../../plan/types.ts';
 import { buildClusterView, type ClusterView, tryInspect } from '../../plan/view.ts';
@@ -18,6 +17,7 @@ import { convergeOverSsh, loadSecretFiles } from '../../runner/converge.ts';
 import type { Layout } from '../../runtimes/layout.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
+import { type CaPaths, renderAnsible } from './render/ansible/render.ts';
 
 export interface AnsibleOptions extends AccessOptions {
   out: string;

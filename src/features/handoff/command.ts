@@ -1,7 +1,7 @@
 /** The command line of `handoff`. */
 
 import { isPowerShell } from '../../base/system.ts';
-import { FORMATS, HANDOFFS, type HandoffKind } from '../../handoff/types.ts';
+import { FORMATS, HANDOFFS, type HandoffKind } from '../../profile/handoffs.ts';
 import type { CliCommand } from '../../runner/cli-command.ts';
 import type { AnsibleOptions } from './ansible.ts';
 import type { HandoffOptions } from './check.ts';

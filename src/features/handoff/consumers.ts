@@ -5,19 +5,19 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { sha256 } from '../../base/sha256.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { getInstallPlace, type InstallPlace, listConsumerHosts } from '../../handoff/places.ts';
-import type { ConsumerKind, Rendered } from '../../handoff/types.ts';
 import { dialFrom } from '../../health/link.ts';
 import type { ConnectHost } from '../../hosts/connect.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { inspectCertificates } from '../../pki/certificate.ts';
 import type { TlsCredentials } from '../../pki/types.ts';
+import type { ConsumerKind, Rendered } from '../../profile/handoffs.ts';
 import type { Profile } from '../../profile/schema.ts';
 import type { AccessOptions } from '../../runner/connect-options.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { type Bundle, checkMembers, checkMetrics, formatMetricsCheck } from './check.ts';
 import { gatherFileFacts, type Install, type InstallPrompts, installOnHosts, isInstalled } from './install.ts';
 import { findOtherLogin } from './login.ts';
+import { getInstallPlace, type InstallPlace, listConsumerHosts } from './render/places.ts';
 
 export interface InstallResult {
   /** Hosts, by address. */

@@ -10,7 +10,6 @@ import { sha256 } from '../../base/sha256.ts';
 import { listMembers } from '../../etcd/members.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT, renderProfileScript } from '../../handoff/etcdctl.ts';
 import type { FileBundle, RemoteFile, Transport } from '../../hosts/transport.ts';
 import { LOGIN_NAME } from '../../profile/names.ts';
 import type { Profile } from '../../profile/schema.ts';
@@ -19,6 +18,7 @@ import { getLayout, type Layout } from '../../runtimes/layout.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import type { Bundle, HandoffOptions } from './check.ts';
 import { gatherFileFacts, type Install, installOnHosts, isInstalled } from './install.ts';
+import { BUNDLE, bundleFolders, isOurScript, PROFILE_SCRIPT, renderProfileScript } from './render/etcdctl.ts';
 import testTemplate from './test-etcdctl.sh';
 
 /** $1: login name. Prints its group; fails for an unknown account. */

@@ -6,7 +6,6 @@ import type { HostFacts } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { diffHostsEdit, editHostsFiles, type HostsEdit, renderHostsBlock } from '../../handoff/hosts-file.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import { normalizeIp } from '../../pki/ip.ts';
 import { ETC_HOSTS } from '../../plan/etc-hosts.ts';
@@ -14,6 +13,7 @@ import type { Profile } from '../../profile/schema.ts';
 import { reportDeclined } from '../../runner/confirm.ts';
 import type { HandoffOptions } from './check.ts';
 import { gatherFileFacts, type Install, installOnHosts } from './install.ts';
+import { diffHostsEdit, editHostsFiles, type HostsEdit, renderHostsBlock } from './render/hosts-file.ts';
 
 /** Writes or removes the block after confirmation. @returns 0, or 1 if names then resolve to other addresses */
 export async function installHosts(io: CommandIo, profile: Profile, options: HandoffOptions): Promise<number> {

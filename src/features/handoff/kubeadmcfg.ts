@@ -5,12 +5,12 @@ import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { API_NOTES } from '../../handoff/kubeadm.ts';
-import { findRefusedNames, renderKubeadmcfg } from '../../handoff/kubeadmcfg.ts';
-import type { Rendered } from '../../handoff/types.ts';
+import type { Rendered } from '../../profile/handoffs.ts';
 import { usesStaticPods } from '../../profile/kubeadm.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { ClusterState } from '../../state/cluster.ts';
+import { API_NOTES } from './render/kubeadm.ts';
+import { findRefusedNames, renderKubeadmcfg } from './render/kubeadmcfg.ts';
 
 /**
  * @param profileArg the profile as typed by the user, quoted

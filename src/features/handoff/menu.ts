@@ -2,7 +2,7 @@
 import { HANDOFF_TARGETS } from '../../../components/features/handoff/targets.ts';
 import { t } from '../../base/language.ts';
 import type { Menu, PlainMenuEntry } from '../../frontends/plain/menu.ts';
-import { FORMATS, HANDOFFS, type HandoffKind } from '../../handoff/types.ts';
+import { FORMATS, HANDOFFS, type HandoffKind } from '../../profile/handoffs.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { saveWithPrompts } from '../../runner/menu-prompts.ts';
 

@@ -10,13 +10,7 @@ import { listMembers } from '../../etcd/members.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { renderDns } from '../../handoff/dns.ts';
-import { renderEtcdctl } from '../../handoff/etcdctl.ts';
-import { renderK3s } from '../../handoff/k3s.ts';
-import { renderKubeadm } from '../../handoff/kubeadm.ts';
-import { renderPatroni } from '../../handoff/patroni.ts';
-import { hasPlainMetrics, renderPrometheus } from '../../handoff/prometheus.ts';
-import type { FORMATS, HandoffInput, HandoffKind, Rendered } from '../../handoff/types.ts';
+import type { FORMATS, HandoffInput, HandoffKind, Rendered } from '../../profile/handoffs.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
@@ -31,6 +25,12 @@ import {
   type HandoffOptions,
 } from './check.ts';
 import type { InstallResult } from './consumers.ts';
+import { renderDns } from './render/dns.ts';
+import { renderEtcdctl } from './render/etcdctl.ts';
+import { renderK3s } from './render/k3s.ts';
+import { renderKubeadm } from './render/kubeadm.ts';
+import { renderPatroni } from './render/patroni.ts';
+import { hasPlainMetrics, renderPrometheus } from './render/prometheus.ts';
 
 const RENDER = {
   etcdctl: renderEtcdctl,

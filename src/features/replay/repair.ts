@@ -11,8 +11,6 @@ import { quote, quoteAll } from '../../base/quote.ts';
 import type { Remediation } from '../../doctor/fix/remediation.ts';
 import type { Operation } from '../../engine/options.ts';
 import { toVariableName } from '../../etcd/setting.ts';
-import { listHostsLines } from '../../handoff/dns.ts';
-import { editHostsFiles } from '../../handoff/hosts-file.ts';
 import { planAction } from '../../plan/action.ts';
 import { note, type PreflightFinding } from '../../plan/finding.ts';
 import { getAsidePath } from '../../plan/foreign.ts';
@@ -24,6 +22,8 @@ import type { Action } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 import { checkExtraArgs } from '../../profile/extra-args.ts';
 import { createRenewal } from '../certs/renew/operation.ts';
+import { listHostsLines } from '../handoff/render/dns.ts';
+import { editHostsFiles } from '../handoff/render/hosts-file.ts';
 
 export interface Fix {
   /** Certificates only: those that are due, or all. */

@@ -2,9 +2,9 @@
 
 import type { CliCommand } from '../../runner/cli-command.ts';
 import type { CopyReadOptions } from './copies/read.ts';
+import type { RestoreKeysOptions } from './keys/run.ts';
 import { scheduleOperation } from './operations.ts';
 import type { RestoreOptions } from './restore/run.ts';
-import type { RestoreKeysOptions } from './restore-keys.ts';
 import type { PackOptions, SaveOptions } from './save.ts';
 import type { ScheduleOptions } from './schedule/run.ts';
 import type { ShowOptions } from './show.ts';
@@ -126,6 +126,6 @@ function addReadingCommands(snapshot: CliCommand): void {
     .option('--without-lease', 'also keys whose lease has ended; they stay until you delete them')
     .dryRunOption()
     .runs(async (io, profile: string, file: string, options: RestoreKeysOptions) =>
-      (await import('./restore-keys.ts')).runRestoreKeys(io, profile, file, options),
+      (await import('./keys/run.ts')).runRestoreKeys(io, profile, file, options),
     );
 }

@@ -3,8 +3,8 @@
 import { BACKUP_ACTIONS, type BackupAction } from '../../../components/features/snapshots/actions.ts';
 import { listRows } from '../../../components/features/snapshots/keys-rows.ts';
 import { t } from '../../base/language.ts';
+import { formatKey, parseKey } from '../../etcd/key-text.ts';
 import type { PlainMenuEntry } from '../../frontends/plain/menu.ts';
-import { formatKey, parseKey } from '../../keys/key-text.ts';
 import type { MenuTools } from '../../runner/feature.ts';
 import { BACK, chooseOrType } from '../../runner/menu-prompts.ts';
 import { scheduleOperation } from './operations.ts';
@@ -35,7 +35,7 @@ async function restoreKeysWithPrompts({ io, services, prompter }: MenuTools, nam
   if (file === undefined) return;
   const snapshot = await services.openSnapshot(name, file);
   if (snapshot.problem !== undefined) prompter.printText(snapshot.problem);
-  const { runRestoreKeys } = await import('./restore-keys.ts');
+  const { runRestoreKeys } = await import('./keys/run.ts');
   const open = [''];
   for (;;) {
     const { prefix, rows, others } = listRows(snapshot, open.at(-1) ?? '');

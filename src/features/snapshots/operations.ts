@@ -38,7 +38,7 @@ export const operations: Feature['operations'] = {
   'restore-keys': {
     async start(io, name, { file, keys, prefixes, deleted }, run) {
       const path = await fetchFile(io, name, file, run);
-      const { restoreKeysSaved } = await import('./restore-keys.ts');
+      const { restoreKeysSaved } = await import('./keys/run.ts');
       return restoreKeysSaved(io, name, path, { key: keys, prefix: prefixes, deleted }, run);
     },
   },

@@ -8,13 +8,13 @@ import { t } from '../../base/language.ts';
 import { formatMoment, parseSnapshotName } from '../../etcd/snapshot-file.ts';
 import { REFUSE_PROMPTS } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
-import { openKeys } from '../../keys/open.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { expandHome } from '../../state/paths.ts';
 import { formatBytes } from '../../terminal/units.ts';
 import { getUpgradeFolder } from '../upgrade/run.ts';
 import { fetchIfCopy, listCopies } from './copies/read.ts';
+import { openKeys } from './keys/open.ts';
 import { compareWith } from './show.ts';
 
 /** Milliseconds. The list is needed most while hosts are down. */

@@ -3,7 +3,6 @@
 import { resolve } from 'node:path';
 import { EXIT, WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
-import type { SavedSnapshot } from '../../engine/snapshot/save.ts';
 import { formatMoment } from '../../etcd/snapshot-file.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { runWithFrontend } from '../../frontends/run.ts';
@@ -17,6 +16,7 @@ import { loadSecretFiles } from '../../runner/converge.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { expandHome } from '../../state/paths.ts';
 import { formatBytes } from '../../terminal/units.ts';
+import type { SavedSnapshot } from './file/save.ts';
 
 export interface SaveOptions extends AccessOptions {
   to?: string;
@@ -75,7 +75,7 @@ export async function saveInto(
   const saved = await withTransports(profile.hosts, connect, async (opened) => {
     // A host that cannot be reached may still answer on its client port.
     const reached = [...opened].filter((entry): entry is [string, Transport] => !(entry[1] instanceof WizardError));
-    const { takeSnapshot } = await import('../../engine/snapshot/save.ts');
+    const { takeSnapshot } = await import('./file/save.ts');
     const from = { profile, profileName: reference, state, emit, signal };
     return takeSnapshot(from, new Map(reached), { folder, folderOption: '--to' });
   });

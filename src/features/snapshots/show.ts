@@ -5,20 +5,20 @@ import { EXIT, WizardError } from '../../base/errors.ts';
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
+import { type Folder, type FolderEntry, listFolder } from '../../etcd/key-folder.ts';
+import { abbreviateKey, formatKey, parseKey } from '../../etcd/key-text.ts';
 import { formatMoment, parseSnapshotName } from '../../etcd/snapshot-file.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { formatTable } from '../../frontends/text.ts';
-import { askCluster } from '../../keys/ask-cluster.ts';
-import { type Comparison, compareKeys } from '../../keys/compare.ts';
-import { type Folder, type FolderEntry, listFolder } from '../../keys/folder.ts';
-import { abbreviateKey, formatKey, parseKey } from '../../keys/key-text.ts';
-import { openKeys } from '../../keys/open.ts';
-import type { KeySource } from '../../keys/snapshot-keys.ts';
 import { openProfile } from '../../profile/store.ts';
 import { withSavedTarget } from '../../runner/saved-target.ts';
 import { expandHome } from '../../state/paths.ts';
 import { formatBytes } from '../../terminal/units.ts';
+import { askCluster } from './keys/ask-cluster.ts';
+import { type Comparison, compareKeys } from './keys/compare.ts';
+import { openKeys } from './keys/open.ts';
+import type { KeySource } from './keys/snapshot-keys.ts';
 
 export interface ShowOptions {
   /** A profile. */

@@ -2,7 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { HANDOFFS } from '../../../src/handoff/types.ts';
+import { HANDOFFS } from '../../../src/profile/handoffs.ts';
 import { Home } from '../../support/home.ts';
 
 const home = new Home();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { asWizardError, WizardError } from '../../../src/base/errors.ts';
 import { createAppServices } from '../../../src/commands/app/services.ts';
-import { getUnitName } from '../../../src/handoff/renewal-timer.ts';
+import { getUnitName } from '../../../src/features/certs/render/renewal-timer.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import type { Interaction } from '../../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { createCluster } from '../../../src/commands/new/run.ts';
-import { getUnitName } from '../../../src/handoff/renewal-timer.ts';
+import { getUnitName } from '../../../src/features/certs/render/renewal-timer.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
 import { FakeCluster, type Moment } from '../../support/fake-cluster.ts';
 import { fakeIo } from '../app/fake-io.ts';

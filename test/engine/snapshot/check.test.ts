@@ -1,10 +1,10 @@
 /** Where a snapshot is tried out, and what the answers of those machines mean. */
 import { expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
-import { checkSnapshot, parseHash } from '../../../src/engine/snapshot/check.ts';
-import CHECK_HOST_SNAPSHOT from '../../../src/hosts/scripts/check-host-snapshot.sh';
+import { checkSnapshot, parseHash } from '../../../src/features/snapshots/file/check.ts';
+import CHECK_HOST_SNAPSHOT from '../../../src/features/snapshots/file/check-host-snapshot.sh';
+import { CHECK_SNAPSHOT } from '../../../src/features/snapshots/file/snapshot-check.ts';
 import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
-import { CHECK_SNAPSHOT } from '../../../src/hosts/scripts/snapshot-check.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';
 

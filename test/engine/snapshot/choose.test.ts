@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { parseHash } from '../../../src/engine/snapshot/check.ts';
-import { chooseSource } from '../../../src/engine/snapshot/save.ts';
+import { parseHash } from '../../../src/features/snapshots/file/check.ts';
+import { chooseSource } from '../../../src/features/snapshots/file/save.ts';
 import type { MemberHealth } from '../../../src/health/types.ts';
 
 const member = (name: string, role: MemberHealth['role'], raftAppliedIndex: number, quorumRead = true) =>

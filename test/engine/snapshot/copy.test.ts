@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { copySnapshot, publishCopy } from '../../../src/engine/snapshot/copy.ts';
 import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
+import { copySnapshot, publishCopy } from '../../../src/features/snapshots/file/copy.ts';
 import type { TlsCredentials } from '../../../src/pki/types.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { MemoryEtcd } from '../../support/memory-etcd.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { inspectSnapshotFile, readSnapshotFile } from '../../../src/engine/snapshot/file.ts';
+import { inspectSnapshotFile, readSnapshotFile } from '../../../src/features/snapshots/file/read.ts';
 import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 let folder: string;

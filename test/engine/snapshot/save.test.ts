@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { takeSnapshot } from '../../../src/engine/snapshot/save.ts';
 import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
 import { EndpointError } from '../../../src/etcd-client/failure.ts';
+import { takeSnapshot } from '../../../src/features/snapshots/file/save.ts';
 import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import { profileOf } from '../../etcd/fixtures.ts';

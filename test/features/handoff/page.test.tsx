@@ -3,7 +3,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { AppServices } from '../../../components/services.ts';
 import { WizardError } from '../../../src/base/errors.ts';
-import { HANDOFFS } from '../../../src/handoff/types.ts';
+import { HANDOFFS } from '../../../src/profile/handoffs.ts';
 import { openCluster, refuse } from '../../components/cluster-page.ts';
 import { KEY } from '../../components/draw.tsx';
 import { fakeCluster } from '../../terminal/fixtures/cluster.ts';

@@ -1,7 +1,7 @@
 /** The exported texts together must give what a replay writes; that Ansible agrees is tested in the lab. */
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { renderAnsible } from '../../../src/handoff/ansible/render.ts';
+import { renderAnsible } from '../../../src/features/handoff/render/ansible/render.ts';
 import { parseCrl } from '../../../src/pki/crl.ts';
 import { buildClusterView } from '../../../src/plan/view.ts';
 import { factsOf, healthyWorld } from '../../plan/fixtures.ts';

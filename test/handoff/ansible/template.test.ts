@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createTemplate } from '../../../src/handoff/ansible/template.ts';
+import { createTemplate } from '../../../src/features/handoff/render/ansible/template.ts';
 
 describe('createTemplate', () => {
   it('makes variables of what differs, and keeps the rest as text', () => {

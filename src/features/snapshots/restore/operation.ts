@@ -6,14 +6,14 @@ import { getTransport } from '../../../engine/apply/context.ts';
 import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
 import { runScript } from '../../../engine/apply/run-on.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
-import { readFileParts, type SnapshotFile } from '../../../engine/snapshot/file.ts';
-import PLACE_DATA from '../../../hosts/scripts/place-data.sh';
-import RESTORE_DATA from '../../../hosts/scripts/restore-data.sh';
 import type { RestoreRecord, RevokedCertificate } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
 import { getLayout } from '../../../runtimes/layout.ts';
 import { formatBytes } from '../../../terminal/units.ts';
+import { readFileParts, type SnapshotFile } from '../file/read.ts';
+import PLACE_DATA from './place-data.sh';
 import { planRestore, type RestoreInput } from './plan.ts';
+import RESTORE_DATA from './restore-data.sh';
 
 /** The file was checked. */
 export interface RestoreRequest extends RestoreInput, RestoreRecord {

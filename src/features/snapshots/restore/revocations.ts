@@ -1,9 +1,9 @@
 /** Reads the revoked certificates that a snapshot carries. */
 
 import { REVOKED_KEY } from '../../../engine/revocation.ts';
-import { SnapshotKeys } from '../../../keys/snapshot-keys.ts';
 import type { RevokedCertificate } from '../../../plan/controller-state.ts';
 import { revokedCertificates } from '../../../state/packed-files.ts';
+import { SnapshotKeys } from '../keys/snapshot-keys.ts';
 
 /** Any client could have overwritten the key, so a value that is not such a list is ignored. @throws WizardError `bad-input` */
 export async function readRevocations(path: string, signal: AbortSignal): Promise<RevokedCertificate[]> {

@@ -7,7 +7,6 @@ import { WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { quoteAll } from '../../../base/quote.ts';
-import { inspectSnapshotFile, readSnapshotFile } from '../../../engine/snapshot/file.ts';
 import { hasKnownMember } from '../../../etcd/member-id.ts';
 import { formatMemberId, listMembers } from '../../../etcd/members.ts';
 import { formatMoment, parseSnapshotName, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
@@ -26,6 +25,7 @@ import { type OperationRequest, runRequest } from '../../../runner/run.ts';
 import { ClusterState, readMemberAccess } from '../../../state/cluster.ts';
 import { expandHome } from '../../../state/paths.ts';
 import { type CopyReadOptions, fetchIfCopy } from '../copies/read.ts';
+import { inspectSnapshotFile, readSnapshotFile } from '../file/read.ts';
 import { createRestore, type RestoreRequest } from './operation.ts';
 import { readRevocations } from './revocations.ts';
 

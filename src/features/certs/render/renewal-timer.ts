@@ -1,0 +1,125 @@
+/** What makes the user's computer run `certs renew --due`: for systemd, cron, launchd and Windows' Task Scheduler. Pure. */
+import { quoteAll, quoteUnitWord } from '../../../base/quote.ts';
+
+export interface TimerJob {
+  cluster: string;
+  /** The program that is running now, and its arguments. */
+  command: readonly string[];
+  /** Variables that the program needs to find the same files as now. */
+  environment: Readonly<Record<string, string>>;
+  /** Takes the timer away again. */
+  removal: string;
+}
+
+/** A renewal begins when a third of a certificate's life is left: this is often enough for those that live for a day. */
+const HOURS = 6;
+
+export const getUnitName = (cluster: string): string => `etcd-wizard-renew-${cluster}`;
+
+/** @returns texts by file name, for the folder of the user's units */
+export function renderTimerUnits({ cluster, command, environment, removal }: TimerJob): Record<string, string> {
+  const name = getUnitName(cluster);
+  const head = `# Written by etcd-wizard. To remove it: ${removal}\n[Unit]\nDescription=Renew the certificates of the etcd cluster ${cluster}\n`;
+  const variables = Object.entries(environment).map(
+    ([key, value]) => `Environment=${quoteUnitWord(`${key}=${value}`)}\n`,
+  );
+  // "$" names a variable in commands only.
+  const words = command.map((word) => quoteUnitWord(word).replaceAll('$', '$$$$'));
+  return {
+    [`${name}.service`]: `${head}\n[Service]\n${variables.join('')}ExecStart=${words.join(' ')}\n`,
+    [`${name}.timer`]: `${head}
+[Timer]
+OnCalendar=*-*-* 00/${HOURS}:00
+# A run that was missed while the computer slept or was off is made up for.
+Persistent=true
+# After waking up, the network needs a moment.
+RandomizedDelaySec=10min
+
+[Install]
+WantedBy=timers.target
+`,
+  };
+}
+
+const getMark = (cluster: string): string => `# etcd-wizard: certificates of ${cluster}`;
+
+/** The user's table with this job, which replaces an older one. Cron makes up for no missed run, but the next one is near. */
+export function addToCrontab(table: string, { cluster, command, environment }: TimerJob): string {
+  const variables = Object.entries(environment).map(([key, value]) => `${key}=${value}`);
+  const line = quoteAll([...(variables.length > 0 ? ['env', ...variables] : []), ...command]);
+  // Cron takes an unescaped "%" for the end of the line.
+  const others = removeFromCrontab(table, cluster).replace(/([^\n])$/, '$1\n');
+  return `${others}17 */${HOURS} * * * ${line.replaceAll('%', '\\%')} ${getMark(cluster)}\n`;
+}
+
+export const removeFromCrontab = (table: string, cluster: string): string =>
+  table
+    .split('\n')
+    .filter((line) => !line.endsWith(getMark(cluster)))
+    .join('\n');
+
+/** Times of day for launchd, which makes up for those that the Mac has slept through. */
+const listHours = (): number[] => Array.from({ length: 24 / HOURS }, (_, index) => index * HOURS);
+
+const escapeXml = (text: string): string => text.replace(/[<>&"]/g, (character) => `&#${character.charCodeAt(0)};`);
+
+/** A property list for ~/Library/LaunchAgents (launchd.plist(5)). @param log gets the program's output */
+export function renderLaunchAgent({ cluster, command, environment }: TimerJob, log: string): string {
+  const text = (value: string) => `<string>${escapeXml(value)}</string>`;
+  const variables = Object.entries(environment).map(([key, value]) => `<key>${key}</key>${text(value)}`);
+  const times = listHours().map(
+    (hour) => `<dict><key>Hour</key><integer>${hour}</integer><key>Minute</key><integer>17</integer></dict>`,
+  );
+  return `<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">
+<plist version="1.0">
+<dict>
+  <key>Label</key>${text(getUnitName(cluster))}
+  <key>ProgramArguments</key>
+  <array>
+${command.map((word) => `    ${text(word)}`).join('\n')}
+  </array>
+  <key>EnvironmentVariables</key><dict>${variables.join('')}</dict>
+  <key>StartCalendarInterval</key>
+  <array>
+${times.map((time) => `    ${time}`).join('\n')}
+  </array>
+  <key>StandardOutPath</key>${text(log)}
+  <key>StandardErrorPath</key>${text(log)}
+</dict>
+</plist>
+`;
+}
+
+/** As programs of Windows split their command line. No path there has a quote. */
+const quoteArgument = (word: string): string => (/[\s&]/.test(word) ? `"${word}"` : word);
+
+/** A task for `schtasks /Create /XML`. The variables of the user are in effect there, too. */
+export function renderTask({ cluster, command: [program = '', ...words] }: TimerJob): string {
+  return `<?xml version="1.0" encoding="UTF-16"?>
+<Task version="1.2" xmlns="http://schemas.microsoft.com/windows/2004/02/mit/task">
+  <RegistrationInfo>
+    <Description>Renew the certificates of the etcd cluster ${cluster}</Description>
+  </RegistrationInfo>
+  <Triggers>
+    <TimeTrigger>
+      <Repetition><Interval>PT${HOURS}H</Interval></Repetition>
+      <StartBoundary>2026-01-01T00:17:00</StartBoundary>
+    </TimeTrigger>
+  </Triggers>
+  <Settings>
+    <DisallowStartIfOnBatteries>false</DisallowStartIfOnBatteries>
+    <StopIfGoingOnBatteries>false</StopIfGoingOnBatteries>
+    <StartWhenAvailable>true</StartWhenAvailable>
+    <RunOnlyIfNetworkAvailable>true</RunOnlyIfNetworkAvailable>
+    <ExecutionTimeLimit>PT1H</ExecutionTimeLimit>
+  </Settings>
+  <Actions>
+    <Exec>
+      <Command>${escapeXml(program)}</Command>
+      <Arguments>${escapeXml(words.map(quoteArgument).join(' '))}</Arguments>
+    </Exec>
+  </Actions>
+</Task>
+`;
+}

@@ -1,0 +1,150 @@
+/** A cluster that stands as an Ansible inventory, play and role. Keys are only named. */
+import { posix } from 'node:path';
+import { Document, Scalar, visit } from 'yaml';
+import { formatMode } from '../../../../base/file-mode.ts';
+import { groupBy } from '../../../../base/group.ts';
+import { quote } from '../../../../base/quote.ts';
+import type { Anchor, LeafSpec } from '../../../../pki/types.ts';
+import { checkHostCertificates } from '../../../../plan/certificates.ts';
+import { getRevocations } from '../../../../plan/revocation.ts';
+import { renderHostTexts } from '../../../../plan/texts.ts';
+import type { ClusterView, HostView } from '../../../../plan/view.ts';
+import type { KeyAlgorithm, ProfileHost } from '../../../../profile/schema.ts';
+import type { Layout } from '../../../../runtimes/layout.ts';
+import { CONFIGURATION, HANDLERS, PLAYBOOK, RENEWAL, RENEWAL_TASKS, renderTasks } from './plays.ts';
+import { renderReadme } from './readme.ts';
+import { createTemplate, hasJinja } from './template.ts';
+
+/** Files of a CA on this machine. */
+export type CaPaths = Partial<Record<Anchor, { certificate: string; key: string }>>;
+
+const ROLE = 'roles/etcd';
+type Variables = Record<string, unknown>;
+
+/**
+ * @param cluster with nothing to do; systemd runs all members, and their certificates are in a versioned folder
+ * @param caPaths of CAs that Ansible may sign with; empty if others renew the certificates
+ * @returns contents by path in the folder
+ */
+export function renderAnsible(cluster: ClusterView, caPaths: CaPaths): Record<string, string | Buffer> {
+  const { hosts } = cluster;
+  const { profile } = cluster.input;
+  const texts = hosts.map((view) => renderHostTexts(cluster, view).files.map(({ text }) => text));
+  const [settings, unit] = [0, 1].map((index) => createTemplate(texts.map((files) => files[index] ?? '')));
+  const renews = Object.keys(caPaths).length > 0;
+  const variables = hosts.map((view) => ({
+    ...listVariables(view),
+    ...(renews && { etcd_certificates: checkHostCertificates(cluster, view).map(({ leaf }) => describeLeaf(leaf)) }),
+  }));
+  const { common, own } = splitCommon(variables);
+  const inventory = Object.fromEntries(
+    hosts.map(({ name, host, member }, index) => [
+      name,
+      {
+        ...listConnection(host),
+        etcd_client_url: member.clientUrl,
+        ...settings?.values[index],
+        ...unit?.values[index],
+        ...own[index],
+      },
+    ]),
+  );
+  const [first] = hosts;
+  const trusted = first ? listTrusted(first.layout) : [];
+  const revocations = first?.facts.files[first.layout.revocations]?.base64;
+  const isListed = revocations !== undefined && getRevocations(cluster).ports.length > 0;
+  const { keyAlgorithm, validityDays } = profile.certificates;
+  return {
+    'README.md': renderReadme(profile.name, cluster.profileArg, renews),
+    'ansible.cfg': CONFIGURATION,
+    'inventory.yml': `---\n${toYaml({ etcd_members: { hosts: inventory } })}`,
+    'playbook.yml': PLAYBOOK,
+    'group_vars/etcd_members.yml': `---\n${toYaml(common)}${
+      renews
+        ? `\n# For renew.yml. The CAs' files are on this computer; keys stay out of this folder.\n${toYaml({
+            etcd_cas: caPaths,
+            etcd_key: describeKey(keyAlgorithm),
+            etcd_certificate_lifetime: `+${validityDays}d`,
+            etcd_renew_before: `+${validityDays * 8}h`,
+          })}`
+        : ''
+    }`,
+    [`${ROLE}/tasks/main.yml`]: renderTasks(isListed),
+    [`${ROLE}/handlers/main.yml`]: HANDLERS,
+    [`${ROLE}/templates/etcd.conf.j2`]: settings?.text ?? '',
+    [`${ROLE}/templates/etcd.service.j2`]: unit?.text ?? '',
+    ...Object.fromEntries(
+      trusted.map((path) => [`${ROLE}/files/${posix.basename(path)}`, first?.facts.files[path]?.content ?? '']),
+    ),
+    ...(isListed && { [`${ROLE}/files/revoked.crl`]: Buffer.from(revocations, 'base64') }),
+    ...(renews && { 'renew.yml': RENEWAL, [`${ROLE}/tasks/renew.yml`]: RENEWAL_TASKS }),
+  };
+}
+
+/** How Ansible reaches the host. What the profile leaves out comes from ~/.ssh/config here, too. */
+function listConnection({ address, ssh }: ProfileHost): Variables {
+  const { host = address, user, port, identityFile, jump } = ssh;
+  return {
+    ansible_host: host,
+    ...(user !== undefined && { ansible_user: user }),
+    // Hosts without sudo are reached as root.
+    ...(user === 'root' && { ansible_become: false }),
+    ...(port !== undefined && { ansible_port: port }),
+    ...(identityFile !== undefined && { ansible_ssh_private_key_file: identityFile }),
+    ...(jump !== undefined && { ansible_ssh_common_args: `-o ProxyJump=${quote(jump)}` }),
+  };
+}
+
+const listTrusted = ({ trust }: Layout): string[] => [...new Set(Object.values(trust))];
+
+const listVariables = ({ layout }: HostView): Variables => ({
+  etcd_data_directory: layout.dataDir,
+  etcd_folders: layout.folders.map(({ path, owner, group, mode }) => ({ path, owner, group, mode: formatMode(mode) })),
+  etcd_certificate_directory: layout.certificateRoot,
+  etcd_trusted_cas: listTrusted(layout).map((path) => posix.basename(path)),
+  etcd_certificate_files: Object.values(layout.certificates).flatMap(({ cert, key }) =>
+    [cert, key].map((path) => posix.basename(path)),
+  ),
+});
+
+/** As `issueLeaf` makes it. */
+const describeLeaf = ({ role, anchor, commonName, dnsNames, ipAddresses }: LeafSpec): Variables => {
+  const names = [...dnsNames.map((name) => `DNS:${name}`), ...ipAddresses.map((address) => `IP:${address}`)];
+  return {
+    name: role,
+    ca: anchor,
+    common_name: commonName,
+    extended_key_usage: [...(role === 'client' ? [] : ['serverAuth']), 'clientAuth'],
+    ...(names.length > 0 && { subject_alt_name: names }),
+  };
+};
+
+function describeKey(algorithm: KeyAlgorithm): Variables {
+  const [type, size] = algorithm.split('-');
+  return type === 'rsa'
+    ? { type: 'RSA', size: Number(size), usage: ['digitalSignature', 'keyEncipherment'] }
+    : { type: 'ECC', curve: size === 'p384' ? 'secp384r1' : 'secp256r1', usage: ['digitalSignature'] };
+}
+
+/** Variables that are the same on all hosts belong to the group. */
+function splitCommon(hosts: readonly Variables[]): { common: Variables; own: Variables[] } {
+  const isCommon = ([name, value]: [string, unknown]): boolean =>
+    groupBy(hosts, (each) => JSON.stringify(each[name])).size === 1 && value !== undefined;
+  const pick = (each: Variables, wanted: boolean) =>
+    Object.fromEntries(Object.entries(each).filter((entry) => isCommon(entry) === wanted));
+  return { common: pick(hosts[0] ?? {}, true), own: hosts.map((each) => pick(each, false)) };
+}
+
+/** Ansible reads YAML 1.1, where `no` and `0640` are no texts, and takes a text with braces for an expression unless told otherwise. */
+function toYaml(value: unknown): string {
+  const document = new Document(value, { version: '1.1' });
+  visit(document, {
+    Scalar(_, node) {
+      if (typeof node.value === 'string' && hasJinja(node.value)) {
+        node.tag = '!unsafe';
+        node.type = Scalar.QUOTE_DOUBLE;
+      }
+    },
+  });
+  return document.toString({ lineWidth: 0, directives: false });
+}

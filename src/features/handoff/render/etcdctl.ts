@@ -1,0 +1,131 @@
+/** etcdctl's settings for daily use: as lines for a shell, as a script for /etc/profile.d, as one command. */
+
+import { t } from '../../../base/language.ts';
+import { quote, quoteAll } from '../../../base/quote.ts';
+import { quoteForPowerShell } from '../../../base/system.ts';
+import { compareVersions } from '../../../etcd/versions.ts';
+import type { ClientFiles, HandoffInput, Rendered } from '../../../profile/handoffs.ts';
+import { getLayout } from '../../../runtimes/layout.ts';
+
+export function renderEtcdctl(input: HandoffInput<'etcdctl'>): Rendered {
+  const { profile, profileArg, format, files } = input;
+  if (format === 'flags') return { content: renderEtcdctlCommand(input, files), notes: [] };
+  if (format === 'env')
+    return {
+      content: renderEtcdctlEnvironment(input, files),
+      notes: [t`For this shell:`, `  eval "$(etcd-wizard handoff etcdctl ${profileArg})"`],
+    };
+  if (format === 'powershell')
+    return {
+      content: renderPowerShell(input, files),
+      notes: [t`For this window:`, `  etcd-wizard handoff etcdctl ${profileArg} | Out-String | Invoke-Expression`],
+    };
+  const { certificates, trust } = getLayout(profile, profile.hosts[0] ?? { name: '' });
+  return {
+    content: renderProfileScript(profile.name, input, { ca: trust.client, ...certificates.client }).trimEnd(),
+    notes: [
+      t`For /etc/profile.d/etcdctl.sh of the members. The wizard puts it there, with a bundle for a user, by:`,
+      `  etcd-wizard handoff etcdctl ${profileArg} --install --user pi`,
+    ],
+  };
+}
+
+type EtcdctlInput = Pick<HandoffInput, 'endpoints' | 'version'>;
+
+/**
+ * Folders of a user's own bundle on a host, the outermost first. They are root's: root that writes into a folder of another's
+ * can be led elsewhere by its owner, and root may not write into a home on NFS at all.
+ */
+export const bundleFolders = (cluster: string, user: string): [string, string, string] => {
+  const all = '/etc/etcd-wizard';
+  return [all, `${all}/${cluster}`, `${all}/${cluster}/${user}`];
+};
+export const BUNDLE = { ca: 'ca.pem', cert: 'client.pem', key: 'client-key.pem' } as const;
+/** Read by every login shell, of dash and busybox too. */
+export const PROFILE_SCRIPT = '/etc/profile.d/etcdctl.sh';
+const WRITTEN_BY = 'Written by etcd-wizard';
+
+/** This program wrote the script, so it may be replaced without asking. */
+export const isOurScript = (text: string): boolean => text.includes(WRITTEN_BY);
+
+/**
+ * etcdctl 3.3 speaks version 2 of the API by default and needs ETCDCTL_API. 3.4 and later speak version 3; etcdctl 3.6 prints a
+ * warning about the variable at every call.
+ */
+function apiLines(version: string | undefined): string[] {
+  return version !== undefined && compareVersions(version, '3.6.0') >= 0 ? [] : ['export ETCDCTL_API=3'];
+}
+
+function renderPowerShell({ endpoints, version }: EtcdctlInput, files: ClientFiles): string {
+  const variables = {
+    ...(apiLines(version).length > 0 && { API: '3' }),
+    ENDPOINTS: endpoints.join(','),
+    CACERT: files.ca,
+    CERT: files.cert,
+    KEY: files.key,
+  };
+  return Object.entries(variables)
+    .map(([name, value]) => `$env:ETCDCTL_${name} = ${quoteForPowerShell(value)}`)
+    .join('\n');
+}
+
+/**
+ * The table is for the commands that have one. ETCDCTL_WRITE_OUT=table would be for all of them, and `get` and `put` then
+ * end with an error (etcdctl's printer.go: "table not supported as output format").
+ */
+const TABLES = `# Tables where etcdctl has them; "etcdctl … -w simple" is as it was.
+etcdctl() {
+  case "\${1-} \${2-}" in
+    'member list' | 'endpoint health' | 'endpoint status' | 'endpoint hashkv') set -- --write-out=table "$@" ;;
+  esac
+  command etcdctl "$@"
+}`;
+
+/** Lines for a POSIX shell, for `eval` or a file that is sourced. */
+export function renderEtcdctlEnvironment({ endpoints, version }: EtcdctlInput, files: ClientFiles): string {
+  return [
+    ...apiLines(version),
+    `export ETCDCTL_ENDPOINTS=${quote(endpoints.join(','))}`,
+    `export ETCDCTL_CACERT=${quote(files.ca)}`,
+    `export ETCDCTL_CERT=${quote(files.cert)}`,
+    `export ETCDCTL_KEY=${quote(files.key)}`,
+    TABLES,
+  ].join('\n');
+}
+
+/** One command, to which etcdctl's arguments are appended. */
+export function renderEtcdctlCommand({ endpoints }: EtcdctlInput, files: ClientFiles): string {
+  const flags = ['--endpoints', endpoints.join(','), '--cacert', files.ca, '--cert', files.cert, '--key', files.key];
+  return quoteAll(['etcdctl', ...flags]);
+}
+
+/**
+ * The same script for every user of a host: with the user's own bundle, else with the host's own pair where it may be read
+ * (root), else it sets nothing, since settings without certificates only mislead.
+ * @param cluster its name, [a-z0-9-]
+ * @param host where the host's own client pair lies
+ */
+export function renderProfileScript(cluster: string, { endpoints, version }: EtcdctlInput, host: ClientFiles): string {
+  const [, , own] = bundleFolders(cluster, '$(id -un)');
+  const settings = [...apiLines(version), `export ETCDCTL_ENDPOINTS=${quote(endpoints.join(','))}`];
+  return `# etcdctl for the etcd cluster ${cluster}. ${WRITTEN_BY}, which replaces this file:
+#   etcd-wizard handoff etcdctl ${cluster} --install
+etcd_wizard_own="${own}"
+if [ -r "$etcd_wizard_own/${BUNDLE.key}" ]; then
+  export ETCDCTL_CACERT="$etcd_wizard_own/${BUNDLE.ca}"
+  export ETCDCTL_CERT="$etcd_wizard_own/${BUNDLE.cert}"
+  export ETCDCTL_KEY="$etcd_wizard_own/${BUNDLE.key}"
+elif [ -r ${quote(host.key)} ]; then
+  export ETCDCTL_CACERT=${quote(host.ca)}
+  export ETCDCTL_CERT=${quote(host.cert)}
+  export ETCDCTL_KEY=${quote(host.key)}
+else
+  etcd_wizard_own=
+fi
+if [ -n "$etcd_wizard_own" ]; then
+${settings.map((line) => `  ${line}`).join('\n')}
+fi
+unset etcd_wizard_own
+${TABLES}
+`;
+}

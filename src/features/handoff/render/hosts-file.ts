@@ -1,0 +1,142 @@
+/**
+ * The one writer of members' names into /etc/hosts, for `handoff dns --install-hosts` and `doctor --fix`. It keeps a marked block there
+ * and, where cloud-init rewrites the file at every boot, in cloud-init's template. Pure.
+ */
+import { cleanLine } from '../../../base/clean.ts';
+import { WizardError } from '../../../base/errors.ts';
+import type { FileFact, HostFacts } from '../../../base/facts.ts';
+import { t } from '../../../base/language.ts';
+import { isLoopback, normalizeIp } from '../../../pki/ip.ts';
+import { ETC_HOSTS, expandName, getShortHostname, parseHostsLine } from '../../../plan/etc-hosts.ts';
+import type { TextFile } from '../../../plan/types.ts';
+import type { Profile, ProfileHost } from '../../../profile/schema.ts';
+import { listHostsLines } from './dns.ts';
+
+type NamedHost = Pick<ProfileHost, 'name' | 'address' | 'dnsNames'>;
+
+const begin = (cluster: string): string => `# BEGIN etcd-wizard ${cluster}`;
+const end = (cluster: string): string => `# END etcd-wizard ${cluster}`;
+/** Followed by the line as it was, which comes back when the block is removed. */
+const replaced = (cluster: string): string => `# etcd-wizard ${cluster} replaced: `;
+
+/** The block for all members, empty when none has a name. */
+export function renderHostsBlock(cluster: string, hosts: readonly NamedHost[]): string {
+  const lines = listHostsLines(hosts);
+  return lines.length === 0 ? '' : [begin(cluster), ...lines, end(cluster), ''].join('\n');
+}
+
+/**
+ * @param block as {@link renderHostsBlock} gives it; empty takes the block away
+ * @returns the whole file with exactly this block in it, at its old place, else at the end; undefined when the marks in the
+ *   file do not match, so that the block's extent is unknown
+ */
+export function replaceHostsBlock(text: string, cluster: string, block: string): string | undefined {
+  const lines = text.split('\n');
+  const at = (mark: string): number[] => lines.flatMap((line, index) => (line.trimEnd() === mark ? [index] : []));
+  const [starts, ends] = [at(begin(cluster)), at(end(cluster))];
+  const [from, to] = [starts[0], ends[0]];
+  if (from === undefined && to === undefined) {
+    if (block === '') return text;
+    return `${text}${text === '' || text.endsWith('\n') ? '' : '\n'}${block}`;
+  }
+  if (starts.length !== 1 || ends.length !== 1 || from === undefined || to === undefined || to < from) return undefined;
+  const before = lines.slice(0, from).join('\n');
+  return `${before}${from > 0 ? '\n' : ''}${block}${lines.slice(to + 1).join('\n')}`;
+}
+
+export interface HostsEdit extends TextFile {
+  before: string;
+}
+
+/**
+ * Besides writing the block, takes its names out of lines that give them a wrong address, such as Debian's 127.0.1.1: resolvers would
+ * return that address, too.
+ * @param members their facts. A line may give a name another address of the same member.
+ * @param facts of the host to change, with {@link ETC_HOSTS}
+ * @param hosts none to remove the block
+ * @returns the files that have to change
+ * @throws WizardError if a file cannot be edited safely
+ */
+export function editHostsFiles(
+  { name: cluster, hosts }: Pick<Profile, 'name' | 'hosts'>,
+  facts: HostFacts,
+  members: readonly HostFacts[],
+): HostsEdit[] {
+  const block = renderHostsBlock(cluster, hosts);
+  const allowed = listAllowedAddresses(hosts, members);
+  // cloud-init can take its FQDN from a line of the block.
+  const qualified = [...allowed.keys()].filter((name) => name.startsWith(`${getShortHostname(facts)}.`));
+  const isWrong = (word: string, address: string) =>
+    [...expandName(word, facts), ...(word === '{{fqdn}}' ? qualified : [])].some(
+      (name) => allowed.get(name)?.includes(normalizeIp(address)) === false,
+    );
+  const template = facts.cloudInit?.template;
+  return [facts.files[ETC_HOSTS], ...(template ? [template] : [])].flatMap((file) => {
+    const { path = ETC_HOSTS, mode = 0o644, owner = 'root', group = 'root' } = file ?? {};
+    const before = readEditable(file, facts.host);
+    const withBlock = replaceHostsBlock(before, cluster, block);
+    if (withBlock === undefined) throw createMarksError(path, facts.host);
+    const lines = withBlock.split('\n');
+    // With other names, other lines conflict.
+    const original = block !== '' && withBlock === before ? lines : lines.map((line) => restoreLine(line, cluster));
+    const text = original.map((line) => removeNames(line, cluster, isWrong)).join('\n');
+    return text === before ? [] : [{ path, text, before, mode, owner, group }];
+  });
+}
+
+/** By lowercase name. Several members can share a name. */
+function listAllowedAddresses(hosts: readonly NamedHost[], members: readonly HostFacts[]): Map<string, string[]> {
+  const allowed = new Map<string, string[]>();
+  for (const { name, address, dnsNames } of hosts) {
+    const others = members.find(({ host }) => host === name)?.addresses.map((each) => each.address) ?? [];
+    const own = [address, ...others.filter((each) => !isLoopback(each))].map(normalizeIp);
+    for (const each of dnsNames.map((dnsName) => dnsName.toLowerCase()))
+      allowed.set(each, [...(allowed.get(each) ?? []), ...own]);
+  }
+  return allowed;
+}
+
+function removeNames(line: string, cluster: string, isWrong: (name: string, address: string) => boolean): string {
+  const { address = '', names = [] } = parseHostsLine(line) ?? {};
+  const kept = names.filter((name) => !isWrong(name, address));
+  if (kept.length === names.length) return line;
+  return [...(kept.length > 0 ? [address, ...kept] : []), `${replaced(cluster)}${line}`].join(' ');
+}
+
+function restoreLine(line: string, cluster: string): string {
+  const at = line.lastIndexOf(replaced(cluster));
+  return at < 0 ? line : line.slice(at + replaced(cluster).length);
+}
+
+/** A missing file counts as empty. */
+function readEditable(file: FileFact | undefined, host: string): string {
+  if (file === undefined) return '';
+  if (file.kind === 'file' && file.content !== undefined) return file.content;
+  throw new WizardError('unsupported', t`${file.path} is left as it is.`, {
+    host,
+    why:
+      file.kind === 'link'
+        ? t`It is a link to ${cleanLine(file.target ?? t`another file`)}: another program makes it.`
+        : t`It could not be read as an ordinary file.`,
+    next: [t`Put the lines where that file comes from:`, 'etcd-wizard handoff dns --help'],
+  });
+}
+
+const createMarksError = (path: string, host: string): WizardError =>
+  new WizardError('bad-input', t`The marks of etcd-wizard in ${path} do not belong together.`, {
+    host,
+    why: t`A line "# BEGIN etcd-wizard …" and a line "# END etcd-wizard …" enclose the block. One is missing or occurs twice.`,
+    next: [t`Correct the marks manually, then run this again:`, `sudo nano ${path}`],
+  });
+
+/** The lines that an edit removes and adds. */
+export function diffHostsEdit({ before, text }: HostsEdit): string[] {
+  const removed = before.split('\n');
+  const added = text.split('\n').filter((line) => {
+    const at = removed.indexOf(line);
+    if (at >= 0) removed.splice(at, 1);
+    return at < 0;
+  });
+  const mark = (sign: string, lines: string[]) => lines.filter((line) => line !== '').map((line) => `${sign} ${line}`);
+  return [...mark('-', removed), ...mark('+', added)];
+}

@@ -1,0 +1,43 @@
+/** K3s with this etcd as its datastore, as flags, environment or configuration file. */
+
+import { stringify } from 'yaml';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import type { HandoffInput, Rendered } from '../../../profile/handoffs.ts';
+import { getInstallPlace, listFileNotes } from './places.ts';
+
+export function renderK3s(input: HandoffInput<'k3s'>): Rendered {
+  const { files } = getInstallPlace('k3s', input.profile.name);
+  const settings = {
+    'datastore-endpoint': input.endpoints.join(','),
+    'datastore-cafile': files.ca,
+    'datastore-certfile': files.cert,
+    'datastore-keyfile': files.key,
+  };
+  const entries = Object.entries(settings);
+  const [content, place] = {
+    config: [
+      stringify(settings, { lineWidth: 0 }).trimEnd(),
+      t`On every K3s server: add it to /etc/rancher/k3s/config.yaml (root, 0600) before K3s starts.`,
+    ],
+    // Read alike by systemd's EnvironmentFile and by a shell. The installer, which is the way to upgrade too, writes the service's
+    // environment file anew from the shell's variables: without these K3s starts on an empty database.
+    env: [
+      entries.map(([name, value]) => `K3S_${name.toUpperCase().replaceAll('-', '_')}='${value}'`).join('\n'),
+      t`On every K3s server: save it as /etc/rancher/k3s/etcd.env, and before each run of K3s’ installer, also for an upgrade, type "set -a; . /etc/rancher/k3s/etcd.env". Without that K3s starts empty. With --format config there is nothing to remember.`,
+    ],
+    flags: [
+      ['k3s server', ...entries.map(([name, value]) => `--${name}=${quote(value)}`)].join(' \\\n  '),
+      t`On every K3s server. Everybody there can see flags in the list of processes; nothing of these is secret.`,
+    ],
+  }[input.format] as [string, string];
+  return {
+    content,
+    notes: [
+      place,
+      t`All servers need the same --token, and none of them --server (K3S_URL): they meet in this etcd.`,
+      t`A Raspberry Pi needs "cgroup_memory=1 cgroup_enable=memory" on the one line of /boot/firmware/cmdline.txt.`,
+      ...listFileNotes('k3s', input),
+    ],
+  };
+}

@@ -1,0 +1,191 @@
+/** Verifies a snapshot by restoring it into a throw-away member, and comparing its data with the cluster's. */
+
+import { asWizardError, WizardError } from '../../../base/errors.ts';
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { splitLines } from '../../../engine/apply/script-output.ts';
+import { compareHashes, type KeysHash } from '../../../etcd/snapshot-file.ts';
+import { getMinorVersion } from '../../../etcd/versions.ts';
+import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
+import { EndpointError } from '../../../etcd-client/failure.ts';
+import PROBE_TOOLS from '../../../hosts/scripts/probe-tools.sh';
+import type { Transport } from '../../../hosts/transport.ts';
+import { createCa } from '../../../pki/ca.ts';
+import { formatBytes } from '../../../terminal/units.ts';
+import CHECK_HOST_SNAPSHOT from './check-host-snapshot.sh';
+import { readFileParts } from './read.ts';
+import { CHECK_SNAPSHOT } from './snapshot-check.ts';
+
+export interface CheckPlace {
+  transport: Transport;
+  /** Folders that may hold the member for that time, the preferred one first. */
+  folders: string[];
+  /** Of the member there, if any: its container may have etcd's tools. */
+  dataDir?: string;
+  /** Only root of a host may read the cluster's data. */
+  privileged: boolean;
+}
+
+export interface Check {
+  /** Name of the machine, as in messages. */
+  place: string;
+  result: ReturnType<typeof compareHashes>;
+}
+
+interface CheckOptions {
+  /** A file of this machine or of the host, or what opens a stream of the snapshot. */
+  source: { path: string } | { hostPath: string } | { open(report: (sent: number) => void): AsyncIterable<Buffer> };
+  bytes: number;
+  /** Of the member from which it was taken. */
+  version: string;
+  revision: number;
+  /** Checksums of the cluster's data at about that time. */
+  hashes: readonly KeysHash[];
+  signal: AbortSignal;
+  onProgress: (place: string, share: number) => void;
+  /** What to do if etcd cannot restore it. */
+  next?: string[];
+}
+
+/** etcd reserves this much for the log of a new member. */
+const LOG_BYTES = 2 * 64 * 2 ** 20;
+/** The file, what is made from it, and a quarter as the reserve of whatever else writes there. */
+const FACTOR = 2.25;
+/** Gigabytes to the SD card of a Pi. */
+const CHECK_MS = 3 * 60 * 60_000;
+
+/**
+ * Uses the first machine that has etcd's tools of the same minor version, and enough free space.
+ * @returns a sentence for each place that could not be used, if none could
+ * @throws WizardError `proof` if etcd cannot restore the file
+ */
+export async function checkSnapshot(places: readonly CheckPlace[], options: CheckOptions): Promise<Check | string[]> {
+  const reasons: string[] = [];
+  for (const place of places) {
+    const name = describePlace(place.transport);
+    try {
+      return { place: name, result: compareHashes(options.hashes, await restoreAside(place, options)) };
+    } catch (thrown) {
+      const error = asWizardError(thrown);
+      if (['interrupted', 'proof', 'bug'].includes(error.code)) throw error;
+      reasons.push(`${name}: ${error.message.replace(/\.$/, '')}.`);
+    }
+  }
+  return reasons;
+}
+
+const describePlace = ({ kind, host }: Transport): string => (kind === 'local' ? t`this machine` : host);
+
+const countNeeded = ({ bytes }: CheckOptions): number => bytes * FACTOR + LOG_BYTES;
+
+/** @throws WizardError `unsupported` without tools or free space */
+async function findFolder(
+  { transport, folders, dataDir = '', privileged }: CheckPlace,
+  options: CheckOptions,
+): Promise<string> {
+  const { code, stdout } = await transport.exec(PROBE_TOOLS, {
+    args: [String(Math.ceil(countNeeded(options) / 1024)), dataDir, ...folders],
+    privileged,
+    signal: options.signal,
+    label: t`find etcd’s tools`,
+  });
+  const lines = splitLines(stdout);
+  const get = (field: string) => lines.find((line) => line.startsWith(`${field} `))?.slice(field.length + 1);
+  const [version, folder] = [get('version'), get('folder')];
+  if (code !== 0 || version === undefined)
+    throw new WizardError('unsupported', get('missing') ?? t`etcd’s tools are not there.`);
+  if (getMinorVersion(version) !== getMinorVersion(options.version))
+    throw new WizardError('unsupported', t`its tools are those of etcd ${version}, not ${options.version}.`);
+  if (folder === undefined)
+    throw new WizardError(
+      'unsupported',
+      t`less than ${formatBytes(countNeeded(options))} are free in ${formatList([...new Set(folders)])}.`,
+    );
+  return folder;
+}
+
+/** A certificate for etcd's user root that only one throw-away member trusts. Valid from 1970 on, whatever the host's clock says. */
+async function createRootLogin(): Promise<Buffer> {
+  const { certificatePem, keyPem } = await createCa({
+    commonName: 'root',
+    keyAlgorithm: 'ecdsa-p256',
+    validityDays: 200 * 365,
+    now: 0,
+  });
+  return Buffer.from(`${certificatePem.trim()}\n\n${keyPem.trim()}\n\n`);
+}
+
+/** @returns nothing if etcd denies it, or has compacted that revision @throws EndpointError */
+export async function readHash(client: EndpointClient, revision?: number): Promise<KeysHash[]> {
+  try {
+    return [await client.hashKeys(revision)];
+  } catch (thrown) {
+    if (thrown instanceof EndpointError && thrown.stage === 'etcd') return [];
+    throw thrown;
+  }
+}
+
+/**
+ * Restores it into a throw-away member, which is removed again.
+ * @returns checksums of the restored data, the last one at its last revision
+ * @throws WizardError `proof` if etcd cannot restore it, `unsupported` without tools or free space
+ */
+export async function restoreAside(place: CheckPlace, options: CheckOptions): Promise<[KeysHash, ...KeysHash[]]> {
+  const { transport, dataDir = '', privileged } = place;
+  const { source, bytes, revision, hashes, signal, onProgress } = options;
+  const name = describePlace(transport);
+  const folder = await findFolder(place, options);
+  const onSent = (sent: number) => onProgress(name, sent / bytes);
+  const revisions = [...new Set([...hashes.map((each) => each.revision), revision, 0])];
+  const isThere = 'hostPath' in source;
+  const login = await createRootLogin();
+  const { code, stdout, stderr } = await transport.exec(isThere ? CHECK_HOST_SNAPSHOT : CHECK_SNAPSHOT, {
+    args: [...(isThere ? [source.hostPath] : []), folder, dataDir, ...revisions.map(String)],
+    async *input() {
+      yield login;
+      if (!isThere) yield* 'path' in source ? readFileParts(source.path, onSent) : source.open(onSent);
+    },
+    privileged,
+    timeoutMs: CHECK_MS,
+    signal,
+    label: t`restore it into a throw-away member`,
+  });
+  const lines = splitLines(stdout);
+  const evidence = splitLines(stderr).slice(-5);
+  if (code === 0) {
+    const [first, ...others] = lines.flatMap(parseHash);
+    if (first) return [first, ...others];
+    throw new WizardError('unsupported', t`the restored member did not report a checksum.`, { evidence });
+  }
+  const reason = lines.find((line) => line.startsWith('@! '))?.slice(3) ?? t`the check ended early`;
+  // It says nothing about the file.
+  if (/no space left|quota exceeded/i.test(evidence.join(' ')))
+    throw new WizardError(
+      'unsupported',
+      t`its disk became full meanwhile: ${formatBytes(countNeeded(options))} are needed in ${folder}.`,
+    );
+  throw new WizardError('proof', t`The snapshot could not be verified on ${name}: ${reason}.`, {
+    evidence,
+    next: options.next ?? [t`Nothing was saved. Run the same command again.`],
+  });
+}
+
+/** `hash REVISION [{"HashKV":{…}}]`, as `etcdctl endpoint hashkv -w json` prints it. */
+export function parseHash(line: string): KeysHash[] {
+  const [, asked, json] = /^hash (\d+) (.*)$/.exec(line) ?? [];
+  if (asked === undefined || json === undefined) return [];
+  try {
+    const [{ HashKV }] = JSON.parse(json) as [
+      { HashKV: { header: { revision: number }; hash: number; compact_revision?: number } },
+    ];
+    return [
+      {
+        revision: Number(asked) || HashKV.header.revision,
+        hash: HashKV.hash,
+        compacted: Math.max(0, HashKV.compact_revision ?? 0),
+      },
+    ];
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,130 @@
+/** Copies a member's data into a file on this machine: over its client port, with little memory however large it is. */
+
+import { createHash, randomBytes } from 'node:crypto';
+import { chmod, mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isAlive } from '../../../base/alive.ts';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { syncFolder } from '../../../base/sync-folder.ts';
+import { CHECKSUM_BYTES } from '../../../etcd/snapshot-file.ts';
+import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
+import { formatBytes } from '../../../terminal/units.ts';
+
+/** Without a byte for this long the member is given up. It reads its disk meanwhile, which on an SD card may stall. */
+const IDLE_MS = 60_000;
+/** Followed by the id of this process, and a random part. */
+const UNFINISHED = '.etcd-wizard-snapshot.';
+
+export interface Copy {
+  /** A hidden file in the folder. */
+  path: string;
+  bytes: number;
+  /** Of the whole file, as `sha256sum` prints it. */
+  checksum: string;
+}
+
+export interface Target {
+  /** Where the file goes; made if it is not there. */
+  folder: string;
+  /** The option that names another folder, for messages. */
+  folderOption: string;
+  /** Size of the member's database. */
+  expectedBytes: number;
+}
+
+interface CopyOptions extends Target {
+  signal: AbortSignal;
+  /** @param share from 0 to 1 */
+  onProgress: (received: number, share: number) => void;
+}
+
+/** @throws EndpointError; WizardError `state` if the file cannot be written, `proof` if it did not arrive whole */
+export async function copySnapshot(client: EndpointClient, options: CopyOptions): Promise<Copy> {
+  const { folder, signal, onProgress } = options;
+  await prepareFolder(options);
+  const path = join(folder, `${UNFINISHED}${process.pid}.${randomBytes(4).toString('hex')}`);
+  const handle = await open(path, 'wx', 0o600).catch((cause: unknown) => {
+    throw createWriteError(options, cause);
+  });
+  try {
+    const hash = createHash('sha256');
+    // The last bytes are the checksum of all others. Which ones they are shows only at the end.
+    let held = Buffer.alloc(0);
+    let bytes = 0;
+    for await (const part of client.snapshot({ idleMs: IDLE_MS, signal })) {
+      await handle.writeFile(part.bytes).catch((cause: unknown) => {
+        throw createWriteError(options, cause);
+      });
+      bytes += part.bytes.length;
+      const known = Buffer.concat([held, part.bytes]);
+      const end = Math.max(0, known.length - CHECKSUM_BYTES);
+      hash.update(known.subarray(0, end));
+      held = known.subarray(end);
+      onProgress(bytes, bytes / Math.max(1, bytes + part.remaining));
+    }
+    if (held.length < CHECKSUM_BYTES || !hash.copy().digest().equals(held))
+      throw new WizardError('proof', t`The snapshot did not arrive whole: its checksum is wrong.`, {
+        why: t`${formatBytes(bytes)} have arrived, and were deleted again.`,
+      });
+    await handle.sync().catch((cause: unknown) => {
+      throw createWriteError(options, cause);
+    });
+    return { path, bytes, checksum: hash.update(held).digest('hex') };
+  } catch (thrown) {
+    await rm(path, { force: true });
+    throw thrown;
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Gives the file its name at last. It replaces only a file with the same content. @throws WizardError `state` */
+export async function publishCopy({ path }: Copy, name: string, target: Target): Promise<string> {
+  const file = join(target.folder, name);
+  try {
+    await chmod(path, 0o600);
+    await rename(path, file);
+    await syncFolder(target.folder);
+    return file;
+  } catch (cause) {
+    throw createWriteError(target, cause);
+  }
+}
+
+/** Removes what killed runs have left, and stops early if the disk is too small. */
+async function prepareFolder(target: Target): Promise<void> {
+  const { folder, expectedBytes } = target;
+  try {
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    for (const name of await readdir(folder))
+      if (name.startsWith(UNFINISHED) && !isAlive(Number.parseInt(name.slice(UNFINISHED.length), 10)))
+        await rm(join(folder, name), { force: true });
+    const { bavail, bsize } = await statfs(folder);
+    if (bavail * bsize < expectedBytes)
+      throw createFullError(target, t`, which has ${formatBytes(bavail * bsize)} free`);
+  } catch (cause) {
+    throw cause instanceof WizardError ? cause : createWriteError(target, cause);
+  }
+}
+
+const createFullError = ({ folder, folderOption, expectedBytes }: Target, free = '', cause?: unknown): WizardError =>
+  new WizardError(
+    'state',
+    t`The disk is too full: the snapshot needs ${formatBytes(expectedBytes)} in ${folder}${free}.`,
+    {
+      why: t`Nothing was saved.`,
+      next: [t`Make room, or name a folder on another disk with ${folderOption}.`],
+      cause,
+    },
+  );
+
+function createWriteError(target: Target, cause: unknown): WizardError {
+  const { code, message } = cause as NodeJS.ErrnoException;
+  if (code === 'ENOSPC' || code === 'EDQUOT') return createFullError(target, '', cause);
+  return new WizardError('state', t`The snapshot cannot be written to ${target.folder}.`, {
+    why: `${message}.`,
+    next: [t`Correct that, or name another folder with ${target.folderOption}.`],
+    cause,
+  });
+}

@@ -1,0 +1,222 @@
+/** Takes a snapshot from one member, verifies it, and gives the file its name. */
+
+import { rm } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { quote } from '../../../base/quote.ts';
+import type { ConvergeOptions } from '../../../engine/options.ts';
+import { requireMemberAccess } from '../../../engine/prove.ts';
+import { BoltError } from '../../../etcd/bolt.ts';
+import { listMembers } from '../../../etcd/members.ts';
+import { formatSnapshotName, type KeysHash, type SnapshotContent } from '../../../etcd/snapshot-file.ts';
+import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
+import { EndpointError } from '../../../etcd-client/failure.ts';
+import type { MemberHealth } from '../../../health/types.ts';
+import { sampleCluster, withLinks } from '../../../health/wait.ts';
+import { createLocalTransport } from '../../../hosts/local.ts';
+import type { Transport } from '../../../hosts/transport.ts';
+import type { TlsCredentials } from '../../../pki/types.ts';
+import type { Emit } from '../../../plan/events.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { getLayout } from '../../../runtimes/layout.ts';
+import { formatBytes } from '../../../terminal/units.ts';
+import { type Check, type CheckPlace, checkSnapshot, readHash } from './check.ts';
+import { type Copy, copySnapshot, publishCopy } from './copy.ts';
+import { readFileContent } from './read.ts';
+
+export interface SaveOptions {
+  profile: Profile;
+  /** As the user typed it. */
+  profileName: string;
+  credentials: TlsCredentials;
+  plain: boolean;
+  transports: ReadonlyMap<string, Transport>;
+  folder: string;
+  /** The option that names another folder, for messages. */
+  folderOption: string;
+  emit: Emit;
+  signal: AbortSignal;
+}
+
+export interface SavedSnapshot {
+  file: string;
+  bytes: number;
+  checksum: string;
+  revision: number;
+  /** All changes that were acknowledged before this moment are in it. */
+  at: Date;
+  /** Hexadecimal, of the members in it. */
+  memberIds: string[];
+  member: string;
+  /** Without a quorum other members may know of later changes. */
+  hasQuorum: boolean;
+  check: Check | string[];
+}
+
+/** The rest of the time is for the verification. */
+const COPY_SHARE = 0.5;
+const SEND_SHARE = 0.3;
+
+/** @throws WizardError */
+export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot> {
+  const { profile, credentials, plain, transports, folder, folderOption, emit, signal } = options;
+  const target = { members: listMembers(profile), credentials, plain, transports };
+  const { members } = await sampleCluster(target);
+  const source = chooseSource(members);
+  if (source === undefined) throw createSilentError(options, members);
+  const { name, sample } = source;
+  const place = { folder, folderOption, expectedBytes: sample.dbBytes ?? 0 };
+  const at = new Date();
+  const report = createReporter(emit);
+  const taken = await withLinks({ ...target, members: [{ name, clientUrl: source.url }] }, async ([link]) => {
+    if (link === undefined) throw new WizardError('bug', t`${name} has no connection.`);
+    await link.sample();
+    return copyWithHashes(link.client, {
+      ...place,
+      signal,
+      onProgress: (received, share) =>
+        report(name, t`${formatBytes(received)} of its data received`, share * COPY_SHARE),
+    });
+  }).catch((thrown: unknown) => {
+    throw explain(thrown, options, name);
+  });
+  const { copy, content, hashes } = taken;
+  try {
+    const check = await checkSnapshot(listPlaces(options, members, source), {
+      source: { path: copy.path },
+      bytes: copy.bytes,
+      version: sample.version ?? '',
+      revision: content.revision,
+      hashes,
+      signal,
+      onProgress: (machine, share) =>
+        report(
+          machine === t`this machine` ? 'controller' : machine,
+          share < 1 ? t`gets a copy, to try it out` : t`restores the copy into a throw-away member`,
+          COPY_SHARE + share * SEND_SHARE,
+        ),
+    });
+    if (!Array.isArray(check) && check.result === 'different') throw createDifferenceError(options, name);
+    const fileName = formatSnapshotName(profile.name, at, content.revision, copy.checksum);
+    const file = await publishCopy(copy, fileName, place);
+    const { bytes, checksum } = copy;
+    const { revision, members: held } = content;
+    const memberIds = held.map(({ id }) => id);
+    const hasQuorum = sample.quorumRead === true;
+    return { file, bytes, checksum, revision, at, memberIds, member: name, hasQuorum, check };
+  } catch (thrown) {
+    await rm(copy.path, { force: true });
+    throw thrown;
+  }
+}
+
+/** Followers first: the leader has the most to do. Without a quorum the one with the most data. */
+export const chooseSource = (members: readonly MemberHealth[]): MemberHealth | undefined => {
+  const rank = ({ role, sample }: MemberHealth) => (sample.quorumRead ? (role === 'leader' ? 1 : 2) : 0);
+  return members
+    .filter(({ up, role }) => up && role !== 'learner')
+    .toSorted((a, b) => rank(b) - rank(a) || (b.sample.raftAppliedIndex ?? 0) - (a.sample.raftAppliedIndex ?? 0))[0];
+};
+
+interface Taken {
+  copy: Copy;
+  content: SnapshotContent;
+  hashes: KeysHash[];
+}
+
+async function copyWithHashes(client: EndpointClient, options: Parameters<typeof copySnapshot>[1]): Promise<Taken> {
+  const hashes = await readHash(client);
+  const copy = await copySnapshot(client, options);
+  try {
+    const content = await readFileContent(copy.path);
+    // A compaction meanwhile changes the checksums of all revisions.
+    const isComparable = hashes.some(({ compacted }) => compacted === content.compacted);
+    return { copy, content, hashes: isComparable ? hashes : await readHash(client, content.revision) };
+  } catch (thrown) {
+    await rm(copy.path, { force: true });
+    throw thrown;
+  }
+}
+
+/** This machine needs no second transfer. Of the hosts the leader comes last. */
+function listPlaces(
+  { profile, transports, folder }: SaveOptions,
+  members: readonly MemberHealth[],
+  source: MemberHealth,
+): CheckPlace[] {
+  const order = [source, ...members.filter((each) => each !== source)].toSorted(
+    (a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'),
+  );
+  return [
+    { transport: createLocalTransport('controller'), folders: ['/var/tmp', folder], privileged: false },
+    ...order.flatMap(({ name }) => {
+      const transport = transports.get(name);
+      const { dataDir } = getLayout(profile, { name });
+      return transport ? [{ transport, folders: ['/var/tmp', posix.dirname(dataDir)], dataDir, privileged: true }] : [];
+    }),
+  ];
+}
+
+/** Reports each tenth, and each new reason. */
+function createReporter(emit: Emit) {
+  let last = '';
+  return (host: string, reason: string, share: number) => {
+    const step = `${host} ${reason.replace(/^\d.*? of/, 'of')} ${Math.floor(share * 20)}`;
+    if (step !== last) emit({ type: 'waiting', host, reason, share });
+    last = step;
+  };
+}
+
+function createSilentError({ profile, profileName }: SaveOptions, members: readonly MemberHealth[]): WizardError {
+  return new WizardError(
+    'quorum',
+    t`No member of ${profile.name} answers, so there is nothing to take a snapshot from.`,
+    {
+      why: members.map(({ name, sample }) => `${name}: ${sample.error ?? t`no answer`}.`).join(' '),
+      next: [t`See what is wrong:`, `etcd-wizard doctor ${quote(profileName)}`],
+    },
+  );
+}
+
+const createDifferenceError = ({ profileName }: SaveOptions, member: string): WizardError =>
+  new WizardError('proof', t`The restored data differs from that of ${member}, so the snapshot was deleted.`, {
+    why: t`Its disk or its database may be damaged.`,
+    next: [t`See what is wrong:`, `etcd-wizard doctor ${quote(profileName)}`],
+  });
+
+function explain(thrown: unknown, { signal, profileName }: SaveOptions, member: string): unknown {
+  if (signal.aborted) return new WizardError('interrupted', t`Interrupted; nothing was saved.`, { cause: thrown });
+  if (thrown instanceof BoltError)
+    return new WizardError('proof', t`What ${member} has sent is no database of etcd.`, { why: thrown.message });
+  if (!(thrown instanceof EndpointError)) return thrown;
+  return new WizardError('connect', t`The snapshot of ${member} broke off: ${thrown.message}.`, {
+    why: t`Nothing was saved.`,
+    next: [t`Run the same command again, or see what is wrong:`, `etcd-wizard health ${quote(profileName)}`],
+    cause: thrown,
+  });
+}
+
+/** Saves the data into a folder, records whose it is, and reports the file. @throws WizardError */
+export async function takeSnapshot(
+  run: Pick<ConvergeOptions, 'profile' | 'profileName' | 'state' | 'emit' | 'signal'>,
+  transports: ReadonlyMap<string, Transport>,
+  place: { folder: string; folderOption: string },
+): Promise<SavedSnapshot> {
+  const { profile, state, emit } = run;
+  const access = await requireMemberAccess(profile, state);
+  const saved = await saveSnapshot({ ...run, ...access, ...place, transports });
+  await state.saveMemberIds(saved.memberIds);
+  emit({
+    type: 'snapshot',
+    file: saved.file,
+    cluster: profile.name,
+    member: saved.member,
+    revision: saved.revision,
+    at: saved.at.toISOString(),
+    bytes: saved.bytes,
+    sha256: saved.checksum,
+    verified: !Array.isArray(saved.check) && saved.check.result === 'equal',
+  });
+  return saved;
+}

@@ -1,0 +1,55 @@
+## $1 folder, $2 the member's data directory, then revisions. Prints `hash REVISION JSON` for each revision that the restored member has;
+## 0 is its last one. It listens on sockets in a folder of its own only, and that folder goes with the script.
+##
+## With users enabled, etcd reports checksums to root alone. So the member trusts one self-signed certificate with that name, which is
+## also its server certificate.
+set -u
+umask 077
+LC_ALL=C; export LC_ALL
+. ../../../hosts/scripts/find-tools.sh
+root=$1 data=$2 work=.etcd-wizard-check.$$ member=; shift 2
+clean() {
+  [ -z "$member" ] || { kill -KILL "$member"; wait "$member"; } 2>/dev/null
+  cd -P .. && rm -rf -- "./$work"
+}
+fail() {
+  printf '%s\n' "@! $1"
+  [ ! -s log ] || tail -n 5 log >&2
+  # On a full disk nothing could be logged.
+  there=$(free .); [ "${there:-0}" -ge 1024 ] || echo 'No space left on device' >&2
+  exit 70
+}
+. ../../../hosts/scripts/enter.sh
+enter "$root"
+# Leftovers of a power cut.
+for left in ./.etcd-wizard-check.*; do
+  if [ -d "$left" ] && [ ! -h "$left" ] && [ ! -d "/proc/${left##*.}" ]; then rm -rf -- "$left"; fi
+done
+fresh "$work"
+trap clean EXIT
+trap 'exit 143' HUP INT TERM PIPE
+find_tools "$data" || fail "$missing"
+mkdir box && cat >box/file.db 2>log && printf '%s\n' "$certificate" >box/root.pem &&
+  printf '%s\n' "$key" >box/root-key.pem && give box || fail 'the snapshot could not be stored there'
+idle='nice -n 19'
+! command -v ionice >/dev/null || idle="$idle ionice -c 3"
+# Only the programs work in this folder.
+within() { (cd box && plain "$@"); }
+within $idle "$restore" snapshot restore file.db --data-dir data >log 2>&1 || fail 'etcd could not restore it'
+rm box/file.db
+# The address of a socket: a host and a port as its name, in this folder.
+# In the place of the shell that starts it, so that its process is known.
+# shellcheck disable=SC2209 # The variable holds the word.
+(cd box && launch=exec && plain $idle "$etcd" --data-dir data --listen-client-urls unixs://client:1 \
+  --advertise-client-urls unixs://client:1 --listen-peer-urls unix://peer:1 \
+  --cert-file root.pem --key-file root-key.pem --trusted-ca-file root.pem --client-cert-auth) >log 2>&1 </dev/null &
+member=$!
+ask() { within "$etcdctl" --endpoints unixs://client:1 --cert root.pem --key root-key.pem --insecure-skip-tls-verify "$@"; }
+until ask endpoint status >/dev/null 2>&1; do
+  kill -0 "$member" 2>/dev/null || fail 'the restored member did not start'
+  sleep 1
+done
+for revision in "$@"; do
+  said=$(ask --command-timeout 600s endpoint hashkv --rev "$revision" -w json) && printf '%s\n' "hash $revision $said"
+done
+exit 0

@@ -1,0 +1,29 @@
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import type { EndpointClient } from '../../../etcd-client/endpoint.ts';
+import { EndpointError } from '../../../etcd-client/failure.ts';
+import { type ChangeOptions, changeCluster } from '../../../health/change.ts';
+import { askWithQuorum } from '../../../health/wait.ts';
+import type { NamedTarget } from '../../../runner/saved-target.ts';
+
+/**
+ * Asks one member after another, until one has answered everything.
+ * @param change for writes, which are repeated until etcd has answered
+ * @throws WizardError `quorum`
+ */
+export async function askCluster<T>(
+  target: NamedTarget,
+  ask: (client: EndpointClient) => Promise<T>,
+  change?: ChangeOptions,
+): Promise<T> {
+  try {
+    return await (change ? changeCluster(target, ask, change) : askWithQuorum(target, ask));
+  } catch (thrown) {
+    if (!(thrown instanceof EndpointError)) throw thrown;
+    throw new WizardError('quorum', t`The keys of ${target.cluster} cannot be read or written now.`, {
+      why: `${thrown.message}.`,
+      next: [t`See how the cluster is:`, target.commands.health],
+      cause: thrown,
+    });
+  }
+}

@@ -1,0 +1,64 @@
+/** Objects of Kubernetes, as far as their values tell who they are and to whom they belong. Pure. */
+import { isObject } from '../../../base/objects.ts';
+import { Message } from '../../../etcd-client/protobuf.ts';
+
+interface Owner {
+  kind: string;
+  name: string;
+  uid: string;
+}
+
+export interface KubernetesObject extends Owner {
+  /** '' for those of the whole cluster. */
+  namespace: string;
+  owners: Owner[];
+}
+
+/** Before a runtime.Unknown (k8s.io/apimachinery, pkg/runtime/generated.proto). */
+const PROTOBUF = Buffer.from('k8s\0');
+
+/** @returns undefined for anything else, also for encrypted values */
+export function parseObject(value: Buffer): KubernetesObject | undefined {
+  try {
+    if (value.subarray(0, PROTOBUF.length).equals(PROTOBUF)) return readProtobuf(value.subarray(PROTOBUF.length));
+    // Custom resources.
+    return value[0] === 0x7b ? readJson(JSON.parse(value.toString())) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The fields of ObjectMeta and OwnerReference are those of pkg/apis/meta/v1/generated.proto. */
+function readProtobuf(bytes: Buffer): KubernetesObject | undefined {
+  const unknown = new Message(bytes);
+  const [meta] = new Message(unknown.bytes(2)).messages(1);
+  const kind = unknown.messages(1)[0]?.text(2) ?? '';
+  if (meta === undefined || kind === '') return undefined;
+  return {
+    kind,
+    name: meta.text(1),
+    namespace: meta.text(3),
+    uid: meta.text(5),
+    owners: meta.messages(13).map((owner) => ({ kind: owner.text(1), name: owner.text(3), uid: owner.text(4) })),
+  };
+}
+
+function readJson(value: unknown): KubernetesObject | undefined {
+  if (!isObject(value) || !isObject(value.metadata) || value.kind === undefined || value.apiVersion === undefined)
+    return undefined;
+  const { name, namespace = '', uid, ownerReferences: owners } = value.metadata;
+  return {
+    ...{ kind: String(value.kind), name: String(name), namespace: String(namespace), uid: String(uid) },
+    owners: (Array.isArray(owners) ? owners : [])
+      .filter(isObject)
+      .map((owner) => ({ kind: String(owner.kind), name: String(owner.name), uid: String(owner.uid) })),
+  };
+}
+
+/** "Deployment default/web" */
+export const formatObject = ({
+  kind,
+  namespace,
+  name,
+}: Pick<KubernetesObject, 'kind' | 'namespace' | 'name'>): string =>
+  `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}`;

@@ -1,0 +1,84 @@
+/** Values that were overwritten, in a file of their own: a line of JSON a key, with the fields of `etcdctl get -w json`. */
+import { createReadStream } from 'node:fs';
+import { mkdir, open } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { createInterface } from 'node:readline';
+import { WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { isObject } from '../../../base/objects.ts';
+import { BoltError } from '../../../etcd/bolt.ts';
+import type { StoredKey } from '../../../etcd/key-folder.ts';
+import { toBytes } from '../../../etcd/key-text.ts';
+import type { PresentKey } from '../../../etcd-client/key-client.ts';
+import { explainSnapshotError } from '../file/read.ts';
+import type { KeySource, StoredValue } from './snapshot-keys.ts';
+
+/** Adds to the file. It is on the disk once the returned function has ended. @throws WizardError `state` */
+export async function openReplacedValues(
+  path: string,
+): Promise<{ add(keys: ReadonlyMap<string, PresentKey>): Promise<void>; close(): Promise<void> }> {
+  const explain = (cause: unknown): never => {
+    throw new WizardError('state', t`The present values cannot be saved into ${path}.`, {
+      why: `${(cause as Error).message}.`,
+      next: [t`Correct that, and run the same command again. Nothing was overwritten.`],
+      cause,
+    });
+  };
+  const handle = await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+    .then(() => open(path, 'a', 0o600))
+    .catch(explain);
+  return {
+    add: async (keys) => {
+      const lines = [...keys].map(([name, { value, revision, lease }]) => {
+        const fields = { key: toBytes(name).toString('base64'), value: value.toString('base64') };
+        return `${JSON.stringify({ ...fields, mod_revision: revision, lease })}\n`;
+      });
+      await handle.appendFile(lines.join('')).catch(explain);
+    },
+    close: () =>
+      handle
+        .sync()
+        .catch(explain)
+        .finally(() => handle.close()),
+  };
+}
+
+/** @param prefix of the keys that count @throws WizardError `bad-input` */
+export async function readReplacedValues(path: string, prefix: string): Promise<KeySource> {
+  const table = new Map<string, StoredKey>();
+  const lengths = new Map<string, number>();
+  const parse = (line: string): StoredValue & { name: string; revision: number } => {
+    const parsed: unknown = JSON.parse(line);
+    const { key, value = '', mod_revision: revision = 0, lease = '0' } = isObject(parsed) ? parsed : {};
+    if (typeof key !== 'string' || typeof value !== 'string')
+      throw new BoltError(t`It has an entry that cannot be read.`);
+    const name = Buffer.from(key, 'base64').toString('latin1');
+    return { name, value: Buffer.from(value, 'base64'), revision: Number(revision), lease: String(lease) };
+  };
+  try {
+    let place = 0;
+    for await (const line of createInterface({ input: createReadStream(path, 'latin1') })) {
+      const { name, value, revision } = parse(line);
+      if (name.startsWith(prefix)) {
+        table.set(name, { revision, bytes: name.length + value.length, place });
+        lengths.set(name, line.length);
+      }
+      place += line.length + 1;
+    }
+    const handle = await open(path, 'r');
+    return {
+      table,
+      read: async (name) => {
+        const buffer = Buffer.alloc(lengths.get(name) ?? 0);
+        await handle.read({ buffer, position: table.get(name)?.place ?? 0 });
+        return parse(buffer.toString('latin1'));
+      },
+      close: () => handle.close(),
+    };
+  } catch (thrown) {
+    throw explainSnapshotError(
+      path,
+      thrown instanceof SyntaxError ? new BoltError(t`It has an entry that cannot be read.`) : thrown,
+    );
+  }
+}

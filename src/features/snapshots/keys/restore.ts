@@ -1,0 +1,56 @@
+/** Brings chosen keys of a snapshot back into a running cluster. What is written already is left out, so it may be cut off. */
+import { WizardError, withResumeCommand } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import type { RunContext } from '../../../plan/interaction.ts';
+import type { Plan } from '../../../plan/types.ts';
+import { type ChosenKey, chooseNames, inspectKeys } from './chosen.ts';
+import { findMissingOwners } from './owners.ts';
+import { planKeys } from './plan.ts';
+import { type KeysRequest, KeysWriter } from './writer.ts';
+
+export type { KeysRequest } from './writer.ts';
+
+export interface KeysResult {
+  outcome: 'saved' | 'nothing-to-do' | 'declined';
+  summary: string[];
+}
+
+/** @throws WizardError `bad-input` for keys that the file does not have, `quorum` */
+export async function readKeysPlan(
+  { source, cluster, ask, choice, replacedFile, commands }: KeysRequest,
+  run: Pick<RunContext, 'emit' | 'signal'>,
+): Promise<{ plan: Plan; written: ChosenKey[] }> {
+  const names = chooseNames(source, choice, commands.show);
+  return ask(async (client) => {
+    const chosen = await inspectKeys(source, client, names, choice, run);
+    const written = chosen.filter(({ state }) => state === 'deleted' || state === 'changed');
+    const staying = chosen.filter(({ state }) => state !== 'ended');
+    const owners = written.length > 0 ? await findMissingOwners(source, client, staying, run.signal) : [];
+    return { plan: planKeys({ cluster, chosen, owners, replacedFile }), written };
+  });
+}
+
+export const describeNothing = ({ cluster }: Pick<KeysRequest, 'cluster'>): string =>
+  t`${cluster} has these keys as they were.`;
+
+/** @throws WizardError `partly-applied` if some keys were not written, `quorum`, `interrupted` */
+export async function restoreKeys(request: KeysRequest, run: RunContext): Promise<KeysResult> {
+  const { commands } = request;
+  const { emit, interaction, signal } = run;
+  const { plan, written } = await readKeysPlan(request, run);
+  if (written.length === 0) return { outcome: 'nothing-to-do', summary: [describeNothing(request)] };
+  emit({ type: 'plan', plan });
+  if (!(await interaction.acceptPlan(plan, false))) return { outcome: 'declined', summary: [t`Nothing was changed.`] };
+  const writer = new KeysWriter(request, run, written);
+  try {
+    await writer.carryOut(plan);
+  } catch (thrown) {
+    if (!signal.aborted) throw withResumeCommand(thrown, commands.again);
+    throw new WizardError('interrupted', t`Interrupted. ${writer.describeWritten()}`, {
+      why: t`A request that was under way may have written more.`,
+      next: [t`To go on from there:`, commands.again],
+      cause: thrown,
+    });
+  }
+  return { outcome: 'saved', summary: writer.finish() };
+}

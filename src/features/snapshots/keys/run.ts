@@ -1,0 +1,126 @@
+/** `snapshot restore-keys`: brings chosen keys of a snapshot back into a running cluster. */
+import { basename, join, resolve } from 'node:path';
+import { cleanLine } from '../../../base/clean.ts';
+import { EXIT, WizardError } from '../../../base/errors.ts';
+import { t } from '../../../base/language.ts';
+import { quoteAll } from '../../../base/quote.ts';
+import { parseKey } from '../../../etcd/key-text.ts';
+import { createEventPrinter } from '../../../frontends/event-printer.ts';
+import type { CommandIo } from '../../../frontends/io.ts';
+import { createInteraction, runWithFrontend } from '../../../frontends/run.ts';
+import type { RunEnd } from '../../../frontends/run-types.ts';
+import type { RunContext } from '../../../plan/interaction.ts';
+import { openProfile } from '../../../profile/store.ts';
+import { withSavedTarget } from '../../../runner/saved-target.ts';
+import { ClusterState } from '../../../state/cluster.ts';
+import { expandHome } from '../../../state/paths.ts';
+import { fetchIfCopy } from '../copies/read.ts';
+import { askCluster } from './ask-cluster.ts';
+import type { Choice } from './chosen.ts';
+import { openKeys } from './open.ts';
+import { describeNothing, type KeysRequest, readKeysPlan, restoreKeys } from './restore.ts';
+
+export interface RestoreKeysOptions {
+  key: string[];
+  prefix: string[];
+  deleted?: boolean;
+  withoutLease?: boolean;
+  dryRun?: boolean;
+}
+
+/** @returns 0; with `--dry-run` as `plan` @throws WizardError */
+export async function runRestoreKeys(
+  io: CommandIo,
+  reference: string,
+  named: string,
+  options: RestoreKeysOptions,
+): Promise<number> {
+  if (options.key.length + options.prefix.length === 0)
+    throw new WizardError('usage', t`Which keys are to be restored?`, {
+      next: [
+        t`See which ones there are:`,
+        quoteAll(['etcd-wizard', 'snapshot', 'show', named, '--compare', reference]),
+        t`Then name them with --key, or how they begin with --prefix.`,
+      ],
+    });
+  const { profile } = await openProfile(io, reference);
+  const file = await fetchIfCopy(io, named, { profile, options: {}, questions: await createInteraction(io) });
+  // Reading gigabytes takes a while.
+  if (!io.flags.json) io.err(t`Checking ${cleanLine(basename(file))}`);
+  return withKeys(io, reference, file, options, async (request) => {
+    if (options.dryRun) {
+      const print = createEventPrinter(io);
+      // With --json the plan is the only document.
+      const emit = io.flags.json ? () => undefined : print;
+      const { plan, written } = await readKeysPlan(request, { emit, signal: io.signal });
+      if (written.length === 0 && !io.flags.json) io.out(describeNothing(request));
+      else print({ type: 'plan', plan });
+      return written.length === 0 ? EXIT.ok : EXIT.changes;
+    }
+    await runWithFrontend(io, request.cluster, (run) => restoreTracked(io, request, run));
+    return EXIT.ok;
+  });
+}
+
+/** For the app. @throws WizardError */
+export const restoreKeysSaved = (
+  io: CommandIo,
+  name: string,
+  file: string,
+  options: RestoreKeysOptions,
+  run: RunContext,
+): Promise<RunEnd> => withKeys(io, name, file, options, (request) => restoreTracked(io, request, run));
+
+const restoreTracked = (io: CommandIo, request: KeysRequest, run: RunContext): Promise<RunEnd> =>
+  new ClusterState(io.paths.state, request.cluster).operations.track(
+    { kind: 'keys', command: request.commands.again },
+    run,
+    (by) => restoreKeys(request, by),
+  );
+
+async function withKeys<T>(
+  io: CommandIo,
+  reference: string,
+  file: string,
+  options: RestoreKeysOptions,
+  work: (request: KeysRequest) => Promise<T>,
+): Promise<T> {
+  const { profile } = await openProfile(io, reference);
+  const path = resolve(expandHome(file, io.environment.HOME || undefined));
+  const choice: Choice = {
+    keys: options.key.map(parseKey),
+    prefixes: options.prefix.map(parseKey),
+    onlyDeleted: options.deleted ?? false,
+    withoutLease: options.withoutLease ?? false,
+  };
+  const { source } = await openKeys(path, { isVerified: true, signal: io.signal });
+  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
+  const replacedFile = join(new ClusterState(io.paths.state, profile.name).folder, 'replaced-keys', `${time}.json`);
+  const command = (from: string, ...words: string[]) =>
+    quoteAll(['etcd-wizard', 'snapshot', 'restore-keys', reference, from, ...words]);
+  const commands = {
+    show: quoteAll(['etcd-wizard', 'snapshot', 'show', path]),
+    again: command(
+      path,
+      ...options.key.flatMap((key) => ['--key', key]),
+      ...options.prefix.flatMap((prefix) => ['--prefix', prefix]),
+      ...(options.deleted ? ['--deleted'] : []),
+      ...(options.withoutLease ? ['--without-lease'] : []),
+    ),
+    undo: command(replacedFile, '--prefix', ''),
+  };
+  try {
+    return await withSavedTarget(io, profile, reference, (target) =>
+      work({
+        source,
+        cluster: profile.name,
+        ask: (ask, change) => askCluster(target, ask, change),
+        choice,
+        replacedFile,
+        commands,
+      }),
+    );
+  } finally {
+    await source.close();
+  }
+}

@@ -1,0 +1,182 @@
+/** Writes the keys of a plan. Each write is conditional, so it is safe to repeat and never overwrites a value that the plan has not seen. */
+import { WizardError } from '../../../base/errors.ts';
+import { formatCount } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { unlessAborted } from '../../../base/parallel.ts';
+import { performAction } from '../../../engine/perform.ts';
+import { abbreviateKey, formatSomeKeys, toBytes } from '../../../etcd/key-text.ts';
+import { EndpointError } from '../../../etcd-client/failure.ts';
+import type { Replacement } from '../../../etcd-client/key-client.ts';
+import { type ChangeOptions, isRefusal } from '../../../health/change.ts';
+import type { RunContext } from '../../../plan/interaction.ts';
+import type { Plan } from '../../../plan/types.ts';
+import { type Choice, type ChosenKey, isSame, type KeysClient } from './chosen.ts';
+import { arrangeByOwner } from './owners.ts';
+import { forEachAtOnce, readPresent, splitIntoPages, trackProgress } from './pages.ts';
+import { openReplacedValues } from './replaced-values.ts';
+import type { KeySource } from './snapshot-keys.ts';
+
+export interface KeysRequest {
+  source: KeySource;
+  cluster: string;
+  /** Has a member do it, and another one if that fails. */
+  ask<T>(work: (client: KeysClient) => Promise<T>, change?: ChangeOptions): Promise<T>;
+  choice: Choice;
+  replacedFile: string;
+  /** Shows what the file has; does the same again; brings back what this run overwrites. */
+  commands: { show: string; again: string; undo: string };
+}
+
+type Write = Replacement & { name: string };
+
+const TOO_LARGE = /too large|larger than max/;
+/** Refusals that a part of the keys may get past. */
+const DIVISIBLE = /too many operations|lease not found/;
+
+export class KeysWriter {
+  readonly #request: KeysRequest;
+  readonly #run: RunContext;
+  readonly #keys: readonly ChosenKey[];
+  readonly #written = new Set<string>();
+  /** Why keys were not written, by their names. */
+  readonly #refused = new Map<string, string>();
+
+  constructor(request: KeysRequest, run: RunContext, keys: readonly ChosenKey[]) {
+    this.#request = request;
+    this.#run = run;
+    this.#keys = keys;
+  }
+
+  async carryOut({ actions }: Plan): Promise<void> {
+    for (const action of actions)
+      await performAction(action, this.#run, async () => {
+        await (action.id === 'keep' ? this.#request.ask((client) => this.#keep(client)) : this.#writeAll());
+        return undefined;
+      });
+  }
+
+  async #keep(client: KeysClient): Promise<void> {
+    const { emit, signal } = this.#run;
+    const changed = this.#keys.filter(({ state }) => state === 'changed');
+    const report = trackProgress(emit, 'saved', changed.length);
+    const file = await openReplacedValues(this.#request.replacedFile);
+    try {
+      let done = 0;
+      for (const page of splitIntoPages(changed, this.#request.source.table)) {
+        await file.add(await unlessAborted(readPresent(client, page), signal));
+        done += page.length;
+        report(done);
+      }
+    } finally {
+      await file.close();
+    }
+  }
+
+  get #done(): number {
+    return this.#written.size + this.#refused.size;
+  }
+
+  /** A long run may meet several outages. It gives up only after a whole retry period without progress. */
+  async #writeAll(): Promise<void> {
+    const { emit, signal } = this.#run;
+    const report = trackProgress(emit, 'written', this.#keys.length);
+    const groups = arrangeByOwner(this.#keys);
+    const writeRemaining = async (client: KeysClient) => {
+      for (const group of groups) {
+        const left = group.filter(({ name }) => !this.#written.has(name) && !this.#refused.has(name));
+        for (const page of splitIntoPages(left, this.#request.source.table)) {
+          await this.#writePage(client, page);
+          report(this.#done);
+        }
+      }
+    };
+    const onRetry = (reason: string) => emit({ type: 'waiting', host: 'controller', reason });
+    for (;;) {
+      const before = this.#done;
+      try {
+        return await this.#request.ask(writeRemaining, { signal, onRetry });
+      } catch (thrown) {
+        if (!(thrown instanceof WizardError && thrown.code === 'quorum')) throw thrown;
+        if (this.#done === before) throw this.#createError(thrown.why ?? thrown.message);
+      }
+    }
+  }
+
+  async #writePage(client: KeysClient, page: readonly ChosenKey[]): Promise<void> {
+    const { source, choice } = this.#request;
+    const load = async ({ name, revision }: ChosenKey): Promise<Write> => {
+      const { value, lease } = await source.read(name);
+      return { name, key: toBytes(name), value, lease: choice.withoutLease ? '0' : lease, revision };
+    };
+    // Kubernetes resumes watches by revision, and would miss objects that share one.
+    const isObject = ({ object, isEncrypted }: ChosenKey) => object !== undefined || isEncrypted === true;
+    const batches = [page.filter((key) => !isObject(key)), ...page.filter(isObject).map((key) => [key])];
+    await forEachAtOnce(batches, this.#run.signal, async (batch) => {
+      if (batch.length > 0) await this.#write(client, await Promise.all(batch.map(load)));
+    });
+  }
+
+  async #write(client: KeysClient, writes: readonly Write[]): Promise<void> {
+    this.#run.signal.throwIfAborted();
+    try {
+      const results = await client.replace(writes).catch((thrown: unknown) => {
+        const [only, other] = writes;
+        if (only === undefined || other !== undefined || !TOO_LARGE.test(String(thrown))) throw thrown;
+        return putLargeValue(client, only);
+      });
+      // A key may have the value already because the answer to an earlier attempt was lost.
+      const present = await readPresent(
+        client,
+        writes.filter((_, index) => !results[index]),
+      );
+      for (const [index, write] of writes.entries()) {
+        const now = present.get(write.name);
+        if (results[index] || (now && isSame(write, now))) this.#written.add(write.name);
+        else this.#refused.set(write.name, t`It was changed in the meantime.`);
+      }
+    } catch (thrown) {
+      if (!(thrown instanceof EndpointError) || thrown.stage !== 'etcd' || !isRefusal(thrown)) throw thrown;
+      if (writes.length > 1 && (TOO_LARGE.test(thrown.message) || DIVISIBLE.test(thrown.message))) {
+        const half = Math.ceil(writes.length / 2);
+        await this.#write(client, writes.slice(0, half));
+        await this.#write(client, writes.slice(half));
+      } else for (const { name } of writes) this.#refused.set(name, `${thrown.message}.`);
+    }
+  }
+
+  describeWritten(): string {
+    const [{ size }, { length }] = [this.#written, this.#keys];
+    return size === 1 ? t`1 key of ${length} is back.` : t`${formatCount(size, 'key')} of ${length} are back.`;
+  }
+
+  /** @returns the summary @throws WizardError `partly-applied` if some keys were not written */
+  finish(): string[] {
+    if (this.#refused.size === 0) return [this.describeWritten(), ...this.#describeUndo()];
+    const reasons = [...new Set(this.#refused.values())].slice(0, 3).join(' ');
+    throw this.#createError(
+      t`Not written: ${formatSomeKeys([...this.#refused.keys()], abbreviateKey)}. ${reasons}`,
+      'partly-applied',
+    );
+  }
+
+  #describeUndo(): string[] {
+    const { commands, replacedFile } = this.#request;
+    const hasReplaced = this.#keys.some(({ name, state }) => state === 'changed' && this.#written.has(name));
+    return hasReplaced ? [t`What they had before is in ${replacedFile}. To bring that back:`, commands.undo] : [];
+  }
+
+  #createError(why: string, code: 'quorum' | 'partly-applied' = 'quorum'): WizardError {
+    return new WizardError(code, this.describeWritten(), {
+      why,
+      next: [t`See what is left to do:`, this.#request.commands.again, ...this.#describeUndo()],
+      partial: this.#written.size > 0,
+    });
+  }
+}
+
+/** For a value that fits etcd's request limit only without a transaction around it. The condition is checked just before instead. */
+async function putLargeValue(client: KeysClient, { key, value, lease, revision }: Write): Promise<boolean[]> {
+  if (((await client.read(key))?.revision ?? 0) !== revision) return [false];
+  await client.put(key, value, lease);
+  return [true];
+}

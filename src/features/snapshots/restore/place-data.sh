@@ -1,0 +1,26 @@
+## $1 the folder of the new data, $2 the data directory, $3 the folder of the log if it lies apart. Both may exist, but empty.
+set -u
+work=$1 data=$2 log=$3
+fail() { printf '%s\n' "@! $1" >&2; exit 70; }
+. ../../../hosts/scripts/enter.sh
+[ -d "$work" ] && enter "$work" && [ -O . ] && [ -e ready ] || fail 'the new data is not there'
+# Of this folder from here on, also if its name leads elsewhere.
+exec 4<.
+new=/proc/self/fd/4
+for folder in "$data" ${log:+"$log"}; do
+  enter_or_create "$folder" 077 || fail "$folder cannot be made"
+  [ ! -e member ] || fail "$folder is not empty"
+  chown -h etcd:etcd . || fail 'the owner cannot be set'
+done
+chown -hR etcd:etcd "$new/data" || fail 'the owner cannot be set'
+# Interrupted from here on, the data is made again.
+rm -- "$new/ready"
+if [ -n "$log" ]; then
+  enter "$log"
+  mv -- "$new/data/member/wal"/* . && rmdir -- "$new/data/member/wal" || fail "$log cannot be written to"
+fi
+enter "$data"
+mv -- "$new/data/member" . || fail "$data cannot be written to"
+enter "${work%/*}"
+rm -rf -- "./${work##*/}"
+sync

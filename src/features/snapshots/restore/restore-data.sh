@@ -1,0 +1,28 @@
+## $1 folder, $2 token, $3 SHA-256 of the snapshot, $4 its size in kB, $5 the data directory, then flags of etcd's tool. The snapshot comes on standard input.
+## The file `ready` with the token shows that the data is complete.
+set -u
+LC_ALL=C; export LC_ALL
+. ../../../hosts/scripts/find-tools.sh
+work=$1 token=$2 sum=$3 size=$4 data=$5
+shift 5
+away() { cd -P .. && rm -rf -- "./${work##*/}"; }
+fail() { printf '%s\n' "@! $1" >&2; [ -z "$made" ] || away; exit 70; }
+made=
+. ../../../hosts/scripts/enter.sh
+enter_or_create "${work%/*}" 022 && rm -rf -- "./${work##*/}" && fresh "${work##*/}" || exit 70
+made=yes
+trap 'away; exit 143' HUP INT TERM PIPE
+umask 077
+there=$(free .)
+# The file, the data that is made from it, and its new log.
+needed=$((size * 2 + 131072))
+[ "${there:-0}" -gt "$needed" ] || fail "$((needed / 1024)) MiB are needed in ${work%/*} beside the present data, and $((${there:-0} / 1024)) MiB are free"
+find_tools "$data" || fail "$missing"
+mkdir box && cat >box/file.db || fail 'the snapshot could not be stored'
+is=$(sha256sum <box/file.db); [ "${is%% *}" = "$sum" ] || fail 'the snapshot did not arrive whole'
+give box
+(cd box && plain "$restore" snapshot restore file.db --data-dir data "$@" 2>&1) || fail 'etcd could not restore it'
+mv -- box/data . && rm -rf box
+[ -d data/member/wal ] || fail 'etcd made no data from it'
+sync
+printf '%s\n' "$token" >ready && sync

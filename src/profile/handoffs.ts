@@ -1,0 +1,59 @@
+import type { Profile } from './schema.ts';
+
+export const HANDOFFS = ['etcdctl', 'kubeadm', 'k3s', 'prometheus', 'dns', 'patroni'] as const;
+export type HandoffKind = (typeof HANDOFFS)[number];
+
+/** Consumers with hosts of their own that files are copied to. */
+export type ConsumerKind = 'kubeadm' | 'k3s' | 'patroni' | 'prometheus';
+
+/** The usual common name of each consumer's own client. */
+export const OWN_CLIENT: Record<ConsumerKind, string> = {
+  kubeadm: 'kube-apiserver-etcd-client',
+  k3s: 'k3s',
+  patroni: 'patroni',
+  prometheus: 'prometheus',
+};
+
+/** Forms of each hand-off, the usual one first. */
+export const FORMATS = {
+  etcdctl: ['env', 'profile', 'flags', 'powershell'],
+  kubeadm: ['v1beta4', 'v1beta3', 'apiserver'],
+  k3s: ['config', 'env', 'flags'],
+  patroni: ['etcd3'],
+  prometheus: ['scrape', 'file-sd', 'targets', 'alerts'],
+  dns: ['hosts', 'routeros', 'dnsmasq', 'unbound', 'bind'],
+} as const satisfies Record<HandoffKind, readonly string[]>;
+
+/** The three files of a client, as their reader finds them. */
+export interface ClientFiles {
+  ca: string;
+  cert: string;
+  key: string;
+}
+
+export interface HandoffInput<Kind extends HandoffKind = HandoffKind> {
+  profile: Profile;
+  /** The profile as typed by the user, quoted. */
+  profileArg: string;
+  format: (typeof FORMATS)[Kind][number];
+  endpoints: readonly string[];
+  /** A client of the profile, and its files on this machine. */
+  client: string;
+  files: ClientFiles;
+  /** etcd's version on the oldest member, if known. */
+  version?: string;
+  /** By which a client without a common name logs in once etcd's own users are on; `path`: the file on this machine that has it. */
+  password?: { text: string; path: string };
+  /** The client's files are on the consumer's hosts. */
+  isInstalled?: boolean;
+  /** Also DNS records from address to name. */
+  ptr?: boolean;
+}
+
+/** The output, and notes about it: one per line, commands indented by two blanks. */
+export interface Rendered {
+  content: string;
+  notes: string[];
+  /** A file that belongs to these settings alone: --install writes it, too. */
+  file?: { path: string; content: string; isSecret?: boolean };
+}
