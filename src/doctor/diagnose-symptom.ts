@@ -1,7 +1,9 @@
 /** Lists the possible causes of a symptom that the user chose without a log line. */
+
+import type { Catalogue } from './causes/types.ts';
 import { diagnose } from './diagnose.ts';
 import type { Evidence } from './evidence.ts';
-import type { Catalogue, Diagnosis } from './types.ts';
+import type { Diagnosis } from './types.ts';
 
 export const EMPTY_EVIDENCE: Evidence = {
   door: 'lines',
@@ -17,10 +19,7 @@ export const EMPTY_EVIDENCE: Evidence = {
 export function diagnoseSymptom(id: string, { causes, symptoms }: Catalogue): Diagnosis {
   const seen = symptoms.filter((symptom) => symptom.id === id);
   return diagnose(EMPTY_EVIDENCE, {
-    causes: causes.map(({ observe: _observe, lineRules: _lineRules, ...cause }) => cause),
-    symptoms: seen.map(({ lineRules: _lineRules, ...symptom }) => ({
-      ...symptom,
-      observe: () => [{ id, certainty: 'possible', hosts: [], evidence: [symptom.meaning] }],
-    })),
+    causes: causes.map((cause) => ({ ...cause, checks: [] })),
+    symptoms: seen.map((symptom) => ({ ...symptom, checks: [() => ({ text: symptom.meaning })] })),
   });
 }

@@ -1,6 +1,7 @@
 /** Renders the troubleshooting table from the catalogue and from log lines whose diagnosis is tested. */
+
 import { CATALOGUE } from './catalogue.ts';
-import type { Cause, Family, Need, Step } from './types.ts';
+import type { Cause, Family, Need, RemedyStep } from './causes/types.ts';
 
 const FAMILIES: Record<Family, string> = {
   name: 'Names and addresses in certificates',
@@ -71,14 +72,17 @@ const CONDITIONS: Readonly<Partial<Record<Need, string>>> = {
   alone: 'Only if there is no other member',
 };
 
-const formatStep = (step: Step): string =>
+const formatStep = (step: RemedyStep): string =>
   typeof step === 'string' ? step : `(${step.needs.flatMap((need) => CONDITIONS[need] ?? []).join(', ')}) ${step.text}`;
 
-function renderRow({ title, fix }: Cause, lines: readonly string[]): string {
+function renderRow({ title, instructions }: Cause, lines: readonly string[]): string {
   const seen = lines.slice(0, MAX_LINES).map(renderCode).join('<br>') || 'found by the doctor alone';
   // A sentence that depends on the line alone says nothing here.
-  const steps = fix.words.map(formatStep).filter((words) => !words.startsWith('{'));
-  const hasNeeds = fix.words.some((each) => typeof each !== 'string');
+  const steps = [instructions]
+    .flat()
+    .map(formatStep)
+    .filter((words) => !words.startsWith('{'));
+  const hasNeeds = [instructions].flat().some((each) => typeof each !== 'string');
   const step =
     steps.slice(0, hasNeeds ? undefined : 1).join(' ') || 'The doctor has an answer for each of these lines.';
   return `| ${seen} | ${escapeMarkdown(title)} | ${escapeMarkdown(renderPlaceholders(step))} |`;

@@ -7,7 +7,7 @@ import type { Directive, EtcdService, RunningProxy } from '../hosts/discovery/ty
 import type { Crl } from '../pki/crl.ts';
 import type { CertificateInfo } from '../pki/types.ts';
 import type { Change } from './changes/compare.ts';
-import type { Told } from './context/types.ts';
+import type { UserStatement } from './context/types.ts';
 import type { PastedClient } from './log/client-settings.ts';
 import type { Printed } from './printed/types.ts';
 
@@ -48,7 +48,7 @@ export interface Evidence extends PastedClient {
   /** Facts that commands in a pasted text printed, in their order. */
   printed?: readonly Printed[];
   /** What a user writes around a pasted log, in its order. */
-  told?: readonly Told[];
+  told?: readonly UserStatement[];
   /** What could not be inspected: "pi3: no SSH connection (timed out)". */
   gaps: { host?: string; what: string }[];
 }

@@ -7,11 +7,11 @@ import { detectEncoding } from '../base/decode-text.ts';
 import { t } from '../base/language.ts';
 import { CATALOGUE } from './catalogue.ts';
 import { findExpected, findProse } from './context/prose.ts';
-import { readTold } from './context/read.ts';
+import { readUserContext } from './context/read.ts';
 import { diagnose } from './diagnose.ts';
 import type { ClientEvidence, Evidence, FileEvidence, LogLine, Manager, ManagerKind } from './evidence.ts';
 import { fillCommands } from './fix/commands.ts';
-import { listSurroundings } from './fix/platform.ts';
+import { listPlatforms } from './fix/platform.ts';
 import { recognizeClient } from './log/client-program.ts';
 import { LogCollector, type LogOrigin } from './log/lines.ts';
 import { detectManager } from './log/manager.ts';
@@ -84,7 +84,7 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
   const prose = findProse(paste);
   const isProse = prose.map((isWritten, index) => isWritten && isExpected[index] !== true);
   const isSetting = findSettings(paste);
-  const told = readTold(paste, isProse);
+  const told = readUserContext(paste, isProse);
   const expected = new Set<LogLine>();
   for (const line of paste.length === 0 ? [] : lines) {
     const row = collector.getRows(line).at(-1);
@@ -149,7 +149,7 @@ function getUsualFiles({ kind, name = '' }: Manager): ReturnType<typeof readClie
 /** The client's files by their names alone, for commands. */
 function readClient(lines: readonly LogLine[], manager?: Manager): { client?: ClientEvidence } {
   // OpenShift and other distributions also have static pods, but not kubeadm's files.
-  const isUsual = manager !== undefined && listSurroundings({ door: 'lines', lines: [...lines] }).length === 0;
+  const isUsual = manager !== undefined && listPlatforms({ door: 'lines', lines: [...lines] }).length === 0;
   const files = readClientFiles(lines) ?? (isUsual ? getUsualFiles(manager) : undefined);
   if (files === undefined) return {};
   const toFile = (path: string): FileEvidence => ({ path, exists: true, certificates: [] });

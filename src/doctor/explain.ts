@@ -1,4 +1,5 @@
 /** Explains from the last log lines why a member does not start. */
+
 import { CATALOGUE } from './catalogue.ts';
 import { diagnose } from './diagnose.ts';
 import { quoteLine } from './engine/patterns.ts';

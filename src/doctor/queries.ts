@@ -1,4 +1,5 @@
 /** Queries over the evidence, shared by the rules: settings, URLs, files, and their text forms. Pure. */
+
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
 import type { EffectiveSetting } from '../etcd/effective-settings.ts';

@@ -1,9 +1,11 @@
 /** Explains the connections that members reject while the user runs a client. */
+
 import { cleanLine } from '../base/clean.ts';
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
 import { verifyLikeGo } from '../pki/verify.ts';
+import type { CauseId } from './causes/ids.ts';
 import type { Evidence, LogLine, MemberEvidence } from './evidence.ts';
 import { findMemberAt, isLoopback } from './queries.ts';
 import type { Certainty, Finding } from './types.ts';
@@ -11,7 +13,7 @@ import type { Certainty, Finding } from './types.ts';
 interface Reason {
   match: RegExp;
   /** The cause in the catalogue; the most common one if the error has several. */
-  id: string;
+  id: CauseId;
   certainty: Certainty;
   /** What the error shows for certain. */
   title(client: string): string;

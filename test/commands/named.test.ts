@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runProgram } from '../../src/commands/program.ts';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
-import { getStepText } from '../../src/doctor/types.ts';
+import { getStepText } from '../../src/doctor/causes/types.ts';
 import type { CommandIo } from '../../src/frontends/io.ts';
 
 const OURS = /^(?:sudo )?etcd-wizard\b/;
@@ -15,8 +15,8 @@ const pages = ['README.md', ...readdirSync(join(root, 'docs')).map((name) => `do
   .join('\n');
 const named = new Set(
   [
-    ...CATALOGUE.causes.flatMap(({ fix }) =>
-      (fix.commands ?? []).map(getStepText).filter((text) => typeof text === 'string'),
+    ...CATALOGUE.causes.flatMap(({ commands = [] }) =>
+      commands.map(getStepText).filter((text) => typeof text === 'string'),
     ),
     // In sentences and tables between backticks, in blocks as lines of their own.
     ...[...pages.matchAll(/`([^`\n]+)`/g)].map(([, text = '']) => text),

@@ -1,20 +1,21 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
+import { CAUSE_IDS } from '../../src/doctor/causes/ids.ts';
 import { MESSAGE_FAULTS } from '../../src/etcd/known-faults-messages.ts';
 
 describe('the catalogue', () => {
-  it('refers only to causes and symptoms that it defines, each once', () => {
+  it('defines each cause and symptom once, and each cause with instructions', () => {
     const { causes, symptoms } = CATALOGUE;
+    expect(causes.map(({ id }) => id)).toEqual(CAUSE_IDS);
     const ids = [...causes, ...symptoms].map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
-    const known = new Set(ids);
-    const named = [
-      ...causes.flatMap(({ leadsTo = [], confusedWith = {} }) => [...leadsTo, ...Object.keys(confusedWith)]),
-      ...symptoms.flatMap(({ candidates, rareCauses = [] }) => [...candidates, ...rareCauses]),
-    ];
-    expect([...new Set(named)].filter((id) => !known.has(id))).toEqual([]);
-    expect(causes.filter(({ fix }) => fix.words.length === 0).map(({ id }) => id)).toEqual([]);
+    expect(causes.filter(({ instructions }) => [instructions].flat().length === 0).map(({ id }) => id)).toEqual([]);
+  });
+
+  it('has each cause in causes/FAMILY/ID.ts', () => {
+    const paths = CATALOGUE.causes.map(({ family, id }) => `../../src/doctor/causes/${family}/${id}.ts`);
+    expect(paths.filter((path) => !existsSync(new URL(path, import.meta.url)))).toEqual([]);
   });
 
   it('has a tested log line for every cause that lines can show', () => {
@@ -22,7 +23,7 @@ describe('the catalogue', () => {
     const ids = new Set(
       [...tested.matchAll(/^\(?([a-z0-9, -]+)\)?[?!+]? \|/gm)].flatMap(([, each = '']) => each.split(', ')),
     );
-    const shown = CATALOGUE.causes.filter(({ lineRules = [] }) => lineRules.length > 0);
+    const shown = CATALOGUE.causes.filter(({ patterns = [] }) => patterns.length > 0);
     expect(shown.map(({ id }) => id).filter((id) => !ids.has(id))).toEqual([]);
   });
 

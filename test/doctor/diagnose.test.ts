@@ -1,26 +1,28 @@
 import { describe, expect, it } from 'vitest';
+import type { CauseId, SymptomId } from '../../src/doctor/causes/ids.ts';
+import type { Catalogue, Cause, Symptom } from '../../src/doctor/causes/types.ts';
 import { diagnose } from '../../src/doctor/diagnose.ts';
 import type { Evidence } from '../../src/doctor/evidence.ts';
 import { explainText } from '../../src/doctor/explain-text.ts';
 import { parsePaste } from '../../src/doctor/log/lines.ts';
-import type { Catalogue, Cause, Symptom } from '../../src/doctor/types.ts';
 import { peer, rejected, status } from './log-samples.ts';
 
-const cause = (id: string, rest: Partial<Cause> = {}): Cause => ({
-  id,
+const cause = (id: string, rest: object = {}): Cause => ({
+  id: id as CauseId,
   family: 'name',
   title: `title of ${id}`,
   explanation: 'why',
-  lineRules: [{ match: new RegExp(`\\b${id}\\b`), on: 'raw' }],
-  fix: { words: ['Do something about {what}.'], commands: ['mend {what} {unknown}'] },
+  patterns: [{ match: new RegExp(`\\b${id}\\b`), certainty: 'proved' }],
+  instructions: 'Do something about {what}.',
+  commands: ['mend {what} {unknown}'],
   ...rest,
 });
-const symptom = (id: string, candidates: string[], rest: Partial<Symptom> = {}): Symptom => ({
-  id,
+const symptom = (id: string, candidates: string[], rest: object = {}): Symptom => ({
+  id: id as SymptomId,
   example: id,
   meaning: 'something',
-  lineRules: [{ match: new RegExp(`\\b${id}\\b`), on: 'raw', blames: 'nobody' }],
-  candidates,
+  patterns: [{ match: new RegExp(`\\b${id}\\b`), certainty: 'proved', blames: 'nobody' }],
+  candidates: candidates as CauseId[],
   decide: [`what decides ${id}`],
   ...rest,
 });
@@ -41,17 +43,17 @@ const told = (text: string, catalogue: Catalogue) =>
   ]);
 
 it('takes the title of what was seen, with its values, in place of the cause’s own', () => {
-  const rule = { match: /gone: (?<file>\S+)/, on: 'raw' as const, title: '{file} is gone' };
-  const causes = [cause('gone', { lineRules: [rule] })];
+  const rule = { match: /gone: (?<file>\S+)/, certainty: 'proved', title: '{file} is gone' };
+  const causes = [cause('gone', { patterns: [rule] })];
   expect(diagnose(evidence('gone: peer.pem'), { causes, symptoms: [] }).findings[0]?.title).toBe('peer.pem is gone');
 });
 
 describe('diagnose with gathered facts', () => {
-  const line = (id: string, certainty: 'likely' | 'possible', rest: Partial<Cause> = {}) =>
-    cause(id, { lineRules: [{ match: new RegExp(id), on: 'raw', certainty, blames: 'other' }], ...rest });
+  const line = (id: string, certainty: 'likely' | 'possible', rest: object = {}) =>
+    cause(id, { patterns: [{ match: new RegExp(id), certainty, blames: 'other' }], ...rest });
   const fact = cause('fact', {
-    lineRules: [],
-    observe: () => [{ id: 'fact', certainty: 'proved', hosts: ['pi3', '127.0.0.1'], evidence: ['seen in its file'] }],
+    patterns: [],
+    checks: [() => ({ hosts: ['pi3', '127.0.0.1'], text: 'seen in its file' })],
   });
   const lookalikes = { fact: 'by the file' };
   const causes = [
@@ -84,7 +86,7 @@ describe('diagnose with gathered facts', () => {
   });
 
   it('rates a cause from a log line as likely next to a proved cause, since it may be outdated', () => {
-    const said = line('other', 'likely', { lineRules: [{ match: /other/, on: 'raw' }] });
+    const said = line('other', 'likely', { patterns: [{ match: /other/, certainty: 'proved' }] });
     const { findings } = diagnose({ ...evidence('other'), door: 'profile' }, { causes: [said, fact], symptoms: [] });
     expect(findings.map(({ id, certainty }) => [id, certainty])).toEqual([
       ['fact', 'proved'],
@@ -94,7 +96,7 @@ describe('diagnose with gathered facts', () => {
 
   it('keeps a cause from a log line proved if it explains the proved cause', () => {
     const reason = line('other', 'likely', {
-      lineRules: [{ match: /other/, on: 'raw' }],
+      patterns: [{ match: /other/, certainty: 'proved' }],
       leadsTo: ['fact'],
     });
     const own = { ...evidence('etcdmain: other'), door: 'profile' as const };
@@ -107,8 +109,8 @@ describe('diagnose with gathered facts', () => {
 
   it('attributes a symptom to the measured cause, not to another one from a log line', () => {
     const refused = symptom('refused', ['other', 'fact'], {
-      lineRules: [],
-      observe: () => [{ id: 'refused', certainty: 'possible', hosts: [], evidence: ['refused at 10.0.31.1'] }],
+      patterns: [],
+      checks: [() => ({ text: 'refused at 10.0.31.1' })],
     });
     const causes = [line('other', 'likely'), fact];
     const { findings } = diagnose({ ...evidence('other'), door: 'profile' }, { causes, symptoms: [refused] });
@@ -138,7 +140,7 @@ describe('findings', () => {
   });
 
   it('are proved only by log lines of etcd itself', () => {
-    const causes = [cause('one', { lineRules: [{ match: /\bone\b/, on: 'raw' }] })];
+    const causes = [cause('one', { patterns: [{ match: /\bone\b/, certainty: 'proved' }] })];
     for (const [text, certainty] of [
       ['one', 'likely'],
       ['Mar 01 10:00:00 pi1 systemd[1]: etcd.service: one', 'likely'],
@@ -154,7 +156,7 @@ describe('findings', () => {
 
   it('are proved only if no other cause explains the same line', () => {
     const says = (id: string, leadsTo: string[] = []) =>
-      cause(id, { lineRules: [{ match: /one/, on: 'raw' }], leadsTo });
+      cause(id, { patterns: [{ match: /one/, certainty: 'proved' }], leadsTo });
     const text = 'etcdmain: one';
     expect(told(text, { causes: [says('a'), says('b')], symptoms: [] })).toEqual([
       ['a', 'likely'],
@@ -168,7 +170,7 @@ describe('findings', () => {
 
   it('are sorted by certainty', () => {
     const rule = (id: string, certainty?: 'likely' | 'possible') =>
-      cause(id, { lineRules: [{ match: new RegExp(id), on: 'raw', ...(certainty && { certainty }) }] });
+      cause(id, { patterns: [{ match: new RegExp(id), certainty: certainty ?? 'proved' }] });
     expect(
       told('aaa\nbbb\netcdmain: ccc', {
         causes: [rule('aaa', 'possible'), rule('bbb', 'likely'), rule('ccc')],
@@ -225,8 +227,8 @@ describe('findings', () => {
   });
 
   it('insert values, quoted in commands, and placeholders in capitals for unknown values', () => {
-    const lineRules = [{ match: /one/, on: 'raw' as const, values: () => ({ what: `it's; rm -rf /` }) }];
-    const [finding] = diagnose(evidence('one'), { causes: [cause('one', { lineRules })], symptoms: [] }).findings;
+    const patterns = [{ match: /one/, certainty: 'proved', values: () => ({ what: `it's; rm -rf /` }) }];
+    const [finding] = diagnose(evidence('one'), { causes: [cause('one', { patterns })], symptoms: [] }).findings;
     expect(finding?.fix.words).toEqual([`Do something about it's; rm -rf /.`]);
     expect(finding?.fix.commands).toEqual([`mend 'it'\\''s; rm -rf /' UNKNOWN`]);
   });

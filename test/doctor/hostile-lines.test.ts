@@ -32,8 +32,8 @@ const UNITS = [
   'remote error: ',
   'etcd-',
 ];
-const RULES = [...CATALOGUE.causes, ...CATALOGUE.symptoms].flatMap(({ id, lineRules = [] }) =>
-  lineRules.map(({ match }) => ({ id, match })),
+const RULES = [...CATALOGUE.causes, ...CATALOGUE.symptoms].flatMap(({ id, patterns = [] }) =>
+  patterns.map(({ match }) => ({ id, match })),
 );
 
 /** Nested repetitions take quadratic time or worse in a backtracking engine. */

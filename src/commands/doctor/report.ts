@@ -1,13 +1,13 @@
 import { EXIT } from '../../base/errors.ts';
 import { quote } from '../../base/quote.ts';
 import { CATALOGUE } from '../../doctor/catalogue.ts';
+import { listUnreachedEndpoints } from '../../doctor/checks/dials.ts';
 import type { Evidence } from '../../doctor/evidence.ts';
 import { chooseFix, hasMemberList, requireHosts } from '../../doctor/fix/choose.ts';
 import { fixWithoutProfile, fixWithProfile } from '../../doctor/fix/select.ts';
 import { buildMatrices } from '../../doctor/report/matrix.ts';
 import { withReleasedIds } from '../../doctor/report/released-ids.ts';
 import { buildReportSections } from '../../doctor/report/render.ts';
-import { listUnreachedEndpoints } from '../../doctor/rules/dials.ts';
 import type { Diagnosis, Finding } from '../../doctor/types.ts';
 import { formatDiagnosis } from '../../frontends/doctor-text.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';

@@ -3,6 +3,7 @@
 import { clean, cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import type { CauseId } from '../causes/ids.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
 import { formatTime } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
@@ -12,11 +13,11 @@ import type { Change } from './compare.ts';
 const TOLERANCE_MS = 5_000;
 
 /** They say that a member is down, not why. */
-export const UNEXPLAINED: ReadonlySet<string> = new Set(['member-down', 'service-restarts', 'start-timeout']);
+export const UNEXPLAINED: ReadonlySet<string> = new Set<CauseId>(['member-down', 'service-restarts', 'start-timeout']);
 /** Id of the finding that blames what changed. */
 export const CHANGED = 'changed-since-healthy';
 /** It delays members, and stops none. */
-const DELAY = 'slow-disk';
+const DELAY: CauseId = 'slow-disk';
 
 export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diagnosis {
   const { findings } = diagnosis;

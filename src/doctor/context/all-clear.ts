@@ -1,11 +1,14 @@
 /** Whether a text in which no fault was found may be called healthy. */
+
 import { unique } from '../../base/unique.ts';
 import { anyCaseOf } from '../any-of.ts';
+import type { CauseId } from '../causes/ids.ts';
+import type { Cause, RuleMatch } from '../causes/types.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { quoteTold, suggestCauses } from './support.ts';
+import { quoteStatement, suggestCauses } from './support.ts';
 
 /** Id of what is found where a user writes of trouble and no line has its cause. */
-export const NOT_SHOWN = 'cause-not-shown';
+export const NOT_SHOWN: CauseId = 'cause-not-shown';
 const MAX_QUOTES = 3;
 
 /** etcd serves, or a command says that it does. */
@@ -30,15 +33,14 @@ export const showsHealth = ({ lines }: Pick<Evidence, 'lines'>): boolean =>
 
 /**
  * What a user writes of trouble. A question alone may be about something harmless.
- * @returns its possible causes as far as the words tell them, and the words; undefined for a text without trouble
+ * @returns the possible causes that those sentences suggest; [] for a text without trouble
  */
-export function findTrouble({ told = [] }: Pick<Evidence, 'told'>): { ids: string[]; evidence: string[] } | undefined {
+export function matchComplaints({ told = [] }: Pick<Evidence, 'told'>, causes: readonly Cause[]): RuleMatch[] {
   const trouble = told.filter(({ event }) => event === 'complains' || event === 'repeats');
-  if (trouble.length === 0) return undefined;
+  if (trouble.length === 0) return [];
   const restarts = trouble.some(({ event, quote }) => event === 'repeats' && RESTARTS.test(quote));
-  const suggested = suggestCauses(told);
-  return {
-    ids: restarts ? ['service-restarts'] : suggested.length > 0 ? suggested : [NOT_SHOWN],
-    evidence: unique([...told.filter(({ event }) => event !== 'asks')].map(quoteTold)).slice(0, MAX_QUOTES),
-  };
+  const suggested = suggestCauses(causes, { told });
+  const ids: CauseId[] = restarts ? ['service-restarts'] : suggested.length > 0 ? suggested : [NOT_SHOWN];
+  const evidence = unique(told.filter(({ event }) => event !== 'asks').map(quoteStatement)).slice(0, MAX_QUOTES);
+  return ids.map((id) => ({ id, certainty: 'possible', hosts: [], evidence }));
 }

@@ -1,6 +1,6 @@
 /** What users tell of, and the words for it. A sentence may tell of several events. */
 import { anyOf } from '../any-of.ts';
-import type { ToldEvent } from './types.ts';
+import type { UserEvent } from './types.ts';
 
 const SAVED = `(?:snapshots?|backups?|dumps?|earlier state|old state|sauvegarde)`;
 const HOST = String.raw`(?:(?:control[- ]plane|master|etcd|worker|first|second|third|new|old|whole|entire|all|one|of|the|my|our|\d|\w+(?:st|nd|rd|th)) )*(?:nodes?|hosts?|servers?|machines?|vms?|masters?|instances?|droplets?|computers?|pi|control[- ]planes?|box)`;
@@ -14,7 +14,7 @@ const of = (text: string): RegExp => new RegExp(text, 'iu');
 const inAnyLanguage = (phrases: readonly RegExp[]): RegExp => anyOf(phrases, 'iu');
 
 /** The past, or what came before: a plan or a question is no event. Names are lists of what is written for one event. */
-export const EVENTS: Readonly<Partial<Record<ToldEvent, RegExp>>> = {
+export const EVENTS: Readonly<Partial<Record<UserEvent, RegExp>>> = {
   restored: inAnyLanguage([
     of(String.raw`\b(?:restored|restoring|recovered|reverted|reverting|imported|loaded) ${SOME}${SAVED}\b`),
     of(String.raw`\bhad to (?:restore|recover|revert|roll back) ${SOME}${SAVED}\b`),

@@ -1,4 +1,5 @@
 /** Tells the sentences of a user from logs, commands and settings in one pasted text. */
+
 import { isStart } from '../log/rejoin.ts';
 import { findSettings } from '../log/settings-block.ts';
 

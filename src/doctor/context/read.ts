@@ -1,7 +1,7 @@
 /** Turns the sentences around a pasted log into facts. */
 import { cleanLine } from '../../base/clean.ts';
 import { complains, EVENTS, isQuestion, UNREAL } from './events.ts';
-import type { Told, ToldEvent } from './types.ts';
+import type { UserEvent, UserStatement } from './types.ts';
 
 const MAX_QUOTE_LENGTH = 160;
 /** A longer row is no sentence. */
@@ -35,7 +35,7 @@ const TO = new RegExp(String.raw`(?:\b(?:to|auf|vers|nach)|→|->|到|на) ?(?:
 const PROGRAM =
   /\b(etcd|kubernetes|k8s|kubeadm|k3s|rke2|patroni|vault|openshift|apisix|docker|containerd|ubuntu|debian|centos|talos|calico|cilium|rancher|microk8s|kubespray|kops|go)\b/i;
 
-function readVersions(sentence: string): Told['versions'] {
+function readVersions(sentence: string): UserStatement['versions'] {
   const from = FROM.exec(sentence)?.[1];
   const to = TO.exec(sentence)?.[1];
   const program = PROGRAM.exec(sentence)?.[1]?.toLowerCase();
@@ -59,10 +59,10 @@ function readHost(sentence: string): string | undefined {
   return name === undefined || NO_HOST.test(name) ? undefined : name;
 }
 
-function listEvents(sentence: string): ToldEvent[] {
+function listEvents(sentence: string): UserEvent[] {
   const events = Object.entries(EVENTS).flatMap(([event, pattern]) => {
     const match = pattern.exec(sentence);
-    return match === null || UNREAL.test(sentence.slice(0, match.index)) ? [] : [event as ToldEvent];
+    return match === null || UNREAL.test(sentence.slice(0, match.index)) ? [] : [event as UserEvent];
   });
   return [
     ...events,
@@ -75,7 +75,7 @@ const shorten = (text: string): string =>
   text.length > MAX_QUOTE_LENGTH ? `${text.slice(0, MAX_QUOTE_LENGTH - 1).trimEnd()}…` : text;
 
 /** In the order of the text; one sentence may tell of several events. */
-export const readTold = (rows: readonly string[], isProse: readonly boolean[]): Told[] =>
+export const readUserContext = (rows: readonly string[], isProse: readonly boolean[]): UserStatement[] =>
   listSentences(rows, isProse).flatMap((sentence) => {
     const versions = readVersions(sentence);
     const host = readHost(sentence);

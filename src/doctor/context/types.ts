@@ -5,7 +5,7 @@
  * comes again and again. busy: it comes with other work on the hosts. works-elsewhere: it works with something else, or on another host. asks and complains: nothing happened, but
  * something is wrong for this user.
  */
-export type ToldEvent =
+export type UserEvent =
   | 'restored'
   | 'upgraded'
   | 'downgraded'
@@ -25,8 +25,8 @@ export type ToldEvent =
   | 'complains';
 
 /** A user's word, which is never measured: it supports a cause and proves none. */
-export interface Told {
-  event: ToldEvent;
+export interface UserStatement {
+  event: UserEvent;
   /** The sentence, cleaned and shortened. */
   quote: string;
   /** Of an upgrade or downgrade, as written. `program`: whose they are, in small letters, if the sentence names it. */

@@ -4,13 +4,14 @@ import { clean, cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { unique } from '../../base/unique.ts';
+import type { Cause, RuleMatch, Symptom } from '../causes/types.ts';
 import type { Evidence } from '../evidence.ts';
 import { findMemberAt, isLoopback } from '../queries.ts';
 import { isMasked } from '../report/suggest-commands.ts';
-import type { Cause, Certainty, Finding, Observation } from '../types.ts';
+import type { Certainty, Finding } from '../types.ts';
 
 /** A cause with the steps that fit the cluster. */
-export type FixableCause = Omit<Cause, 'fix'> & Pick<Finding, 'fix' | 'withProfile'>;
+export type FixableCause = Cause & Pick<Finding, 'fix' | 'withProfile'>;
 
 export const CERTAINTY_ORDER: Record<Certainty, number> = { proved: 0, likely: 1, possible: 2 };
 /** Per finding; the log has the rest. */
@@ -19,11 +20,23 @@ const MAX_EVIDENCE = 12;
 export const findCause = (causes: readonly Cause[], id: string): Cause | undefined =>
   causes.find((cause) => cause.id === id);
 
-export function createFinding(
-  cause: FixableCause,
-  observations: readonly Observation[],
-  certainty?: Certainty,
-): Finding {
+export const isHarmless = (causes: readonly Cause[], { id }: { id: string }): boolean =>
+  findCause(causes, id)?.isHarmless === true;
+
+export const leadsDirectlyTo = (causes: readonly Cause[], from: string, to: string): boolean =>
+  findCause(causes, from)?.leadsTo?.some((id) => id === to) === true;
+
+/** Directly or through a consequence, as a broken key explains a refused connection by stopping the member. */
+export const explains = (
+  { id }: { id: string },
+  { candidates, rareCauses = [] }: Symptom,
+  causes: readonly Cause[],
+): boolean => {
+  const ids = [id, ...(findCause(causes, id)?.leadsTo ?? [])];
+  return [...candidates, ...rareCauses].some((each) => ids.includes(each));
+};
+
+export function createFinding(cause: FixableCause, observations: readonly RuleMatch[], certainty?: Certainty): Finding {
   const sorted = observations.toSorted((a, b) => CERTAINTY_ORDER[a.certainty] - CERTAINTY_ORDER[b.certainty]);
   const values = Object.assign({}, ...sorted.toReversed().map((each) => each.values ?? {})) as Record<string, string>;
   // Commands have their own scheme before it.
@@ -78,7 +91,7 @@ const readFromSender = (command: string, { file, sender }: Record<string, string
       )
     : command;
 
-export function addEvidence(finding: Finding, { evidence }: Pick<Observation, 'evidence'>): void {
+export function addEvidence(finding: Finding, { evidence }: Pick<RuleMatch, 'evidence'>): void {
   finding.evidence = unique([...finding.evidence, ...evidence.map(clean)]).slice(0, MAX_EVIDENCE);
 }
 

@@ -1,8 +1,9 @@
 /** Drops log lines about faults that are over: what is measured now wins over what a log reported before. */
+
+import { isConnectionAccepted } from '../checks/handshakes.ts';
+import { isPortFree } from '../checks/listeners.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { findMember, findMemberAt, isController, isLoopback } from '../queries.ts';
-import { isConnectionAccepted } from '../rules/handshakes.ts';
-import { isPortFree } from '../rules/start.ts';
 
 /**
  * etcd repeats current errors within this time: it retries streams several times a second and probes peers every 5 s.

@@ -1,22 +1,22 @@
 /** Matches the line rules of causes and symptoms against log lines. */
+
 import { t } from '../../base/language.ts';
+import type { Detectable, Pattern, Remedy, RuleMatch } from '../causes/types.ts';
 import type { LogLine } from '../evidence.ts';
-import { type Cause, type LineRule, type Observation, type Symptom, takeSteps } from '../types.ts';
 
 const MAX_QUOTE_LENGTH = 240;
 
 /** Returns one observation for each rule, host and text. */
-export function observeLines(
-  known: readonly Pick<Cause | Symptom, 'id' | 'lineRules'>[],
-  lines: readonly LogLine[],
-): Observation[] {
-  return known.flatMap((each) => (each.lineRules ?? []).flatMap((rule) => applyRule(each.id, rule, lines)));
-}
+export const matchPatterns = (entries: readonly Detectable[], lines: readonly LogLine[]): RuleMatch[] =>
+  entries.flatMap(({ id, patterns = [] }) =>
+    patterns.flatMap((pattern) => applyPattern(pattern, lines)).map((match) => ({ ...match, id })),
+  );
 
-function applyRule(id: string, rule: LineRule, lines: readonly LogLine[]): Observation[] {
-  const found = new Map<string, Observation & { lines: LogLine[] }>();
+export function applyPattern(rule: Pattern, lines: readonly LogLine[]): Omit<RuleMatch, 'id'>[] {
+  const { certainty = 'likely', values } = rule;
+  const found = new Map<string, Omit<RuleMatch, 'id'> & { lines: LogLine[] }>();
   for (const line of lines) {
-    const match = matchRule(rule, line, lines);
+    const match = matchLine(rule, line, lines);
     if (match === null) continue;
     const hosts = listBlamedHosts(rule, line);
     const key = JSON.stringify([hosts, rule.summary === undefined ? '' : fillSummary(rule.summary, match, line)]);
@@ -27,18 +27,21 @@ function applyRule(id: string, rule: LineRule, lines: readonly LogLine[]): Obser
       continue;
     }
     found.set(key, {
-      id,
-      certainty: rule.certainty ?? (isOwnStatement(rule, line) ? 'proved' : 'likely'),
-      ...(rule.certainty === undefined && { isDecisive: true }),
+      certainty: certainty === 'proved' && !isOwnStatement(rule, line) ? 'likely' : certainty,
+      ...(certainty === 'proved' && { isDecisive: true }),
       ...(rule.isManual && { isManual: true }),
-      ...takeSteps(rule),
+      ...pickRemedy(rule),
       ...(rule.title !== undefined && { title: rule.title }),
       hosts,
       evidence: [
         rule.summary === undefined ? quoteLine(line) : fillSummary(rule.summary, match, line),
         ...(rule.summary === undefined ? [] : [quoteLine(line)]),
       ],
-      values: { ...getLineValues(line), ...getNamedGroups(match), ...rule.values?.(match, line) },
+      values: {
+        ...getLineValues(line),
+        ...getNamedGroups(match),
+        ...(typeof values === 'function' ? values(match, line) : values),
+      },
       lines: [line],
     });
   }
@@ -49,12 +52,12 @@ function applyRule(id: string, rule: LineRule, lines: readonly LogLine[]): Obser
  * Only what etcd or its client reports in its own words counts as measured. Other programs use the same words for other things, and
  * a field may quote anything.
  */
-const isOwnStatement = (rule: LineRule, line: LogLine): boolean =>
-  rule.certainty === undefined &&
+const isOwnStatement = (rule: Pattern, line: LogLine): boolean =>
+  rule.certainty === 'proved' &&
   line.isOwn === true &&
-  (rule.on !== 'raw' || rule.match.test(selectText({ ...rule, on: 'both' }, line)));
+  ((rule.on ?? 'line') !== 'line' || rule.match.test(selectText({ ...rule, on: 'text' }, line)));
 
-function matchRule(rule: LineRule, line: LogLine, lines: readonly LogLine[] = [line]): RegExpExecArray | null {
+function matchLine(rule: Pattern, line: LogLine, lines: readonly LogLine[]): RegExpExecArray | null {
   // A line of an unknown program can match rules of any program.
   if (rule.program !== undefined && line.program !== 'unknown' && !rule.program.includes(line.program)) return null;
   if (rule.side !== undefined && line.side !== undefined && rule.side !== line.side) return null;
@@ -76,10 +79,10 @@ function matchMessage(pattern: RegExp, text: string): RegExpExecArray | null {
   return isName ? pattern.exec(text.replace(SETTING_NAME, (name) => '-'.repeat(name.length))) : match;
 }
 
-function selectText({ on = 'error' }: LineRule, line: LogLine): string {
-  if (on === 'raw') return toPlainText(line);
+function selectText({ on = 'line' }: Pattern, line: LogLine): string {
+  if (on === 'line') return toPlainText(line);
   if (on === 'message') return line.message;
-  if (on === 'both')
+  if (on === 'text')
     return line.error === '' || line.message.includes(line.error) ? line.message : `${line.message}: ${line.error}`;
   return line.error;
 }
@@ -98,7 +101,7 @@ function toPlainText(line: LogLine): string {
   return text;
 }
 
-function listBlamedHosts(rule: LineRule, line: LogLine): string[] {
+function listBlamedHosts(rule: Pattern, line: LogLine): string[] {
   const host = rule.blames === 'nobody' ? undefined : rule.blames === 'other' ? line.remote : line.host;
   return host === undefined ? [] : [host];
 }
@@ -160,3 +163,6 @@ function findDialledPort({ target = '', raw, side, port }: LogLine): string {
   const logged = /:(\d+)(?:\/|$)/.exec(target) ?? /\bport[ =](\d+)/.exec(raw);
   return (side === 'acceptor' ? undefined : logged?.[1]) ?? (port === 'client' ? '2379' : '2380');
 }
+
+export const pickRemedy = ({ instructions, commands }: Partial<Remedy>): Pick<RuleMatch, 'remedy'> =>
+  instructions === undefined ? {} : { remedy: { instructions, ...(commands && { commands }) } };

@@ -1,7 +1,10 @@
 /** Orders findings: root causes first, each followed by its consequences. */
+
+import { groupBy } from '../../base/group.ts';
+import type { Cause, RuleMatch } from '../causes/types.ts';
 import type { Evidence } from '../evidence.ts';
-import type { Cause, Finding, Observation } from '../types.ts';
-import { addEvidence, CERTAINTY_ORDER, findCause } from './finding.ts';
+import type { Finding } from '../types.ts';
+import { addEvidence, CERTAINTY_ORDER, findCause, isHarmless, leadsDirectlyTo } from './finding.ts';
 
 /** Sorts by certainty and puts consequences directly after their cause. */
 export function rankFindings(findings: readonly Finding[], causes: readonly Cause[]): Finding[] {
@@ -15,7 +18,7 @@ export function rankFindings(findings: readonly Finding[], causes: readonly Caus
           ? CERTAINTY_ORDER[other.certainty] <= CERTAINTY_ORDER[finding.certainty]
           : // If each may cause the other, the more certain one is the root.
             CERTAINTY_ORDER[other.certainty] < CERTAINTY_ORDER[finding.certainty] &&
-            findCause(causes, other.id)?.leadsTo?.includes(finding.id) === true),
+            leadsDirectlyTo(causes, other.id, finding.id)),
     );
   const roots = sorted.filter((finding) => parent(finding) === undefined);
   const below = (root: Finding): Finding[] =>
@@ -44,20 +47,20 @@ function listConsequences(causes: readonly Cause[], from: string): ReadonlySet<s
 }
 
 /** A cause and its consequences explain each other's lines. */
-const isRival = ({ id }: Observation, other: Observation, causes: readonly Cause[]): boolean =>
+const isRival = ({ id }: RuleMatch, other: RuleMatch, causes: readonly Cause[]): boolean =>
   id !== other.id &&
-  findCause(causes, other.id)?.isHarmless !== true &&
+  !isHarmless(causes, other) &&
   !isRootOf(causes, id, other.id) &&
   !isRootOf(causes, other.id, id) &&
-  findCause(causes, id)?.leadsTo?.includes(other.id) !== true &&
-  findCause(causes, other.id)?.leadsTo?.includes(id) !== true;
+  !leadsDirectlyTo(causes, id, other.id) &&
+  !leadsDirectlyTo(causes, other.id, id);
 
 /**
  * Decides how certain a cause is. Rules only say what a message is: the statement of a fault, its usual sign, or one of several.
  * Proved is what was measured, or what etcd says of itself, if no other cause explains the same line.
  */
-export const decideCertainties = (observed: readonly Observation[], causes: readonly Cause[]): Observation[] => {
-  const byLine = new Map<unknown, Observation[]>();
+export const decideCertainties = (observed: readonly RuleMatch[], causes: readonly Cause[]): RuleMatch[] => {
+  const byLine = new Map<unknown, RuleMatch[]>();
   for (const each of observed)
     for (const line of each.lines ?? []) byLine.set(line, [...(byLine.get(line) ?? []), each]);
   return observed.map((suspect) => {
@@ -70,25 +73,39 @@ export const decideCertainties = (observed: readonly Observation[], causes: read
 };
 
 /** A program’s last words outrank its warnings before. */
-export const isLast = ({ lines = [] }: Observation): boolean =>
+const isLast = ({ lines = [] }: RuleMatch): boolean =>
   lines.some(({ level, message }) => level === 'fatal' || message.startsWith('panic: '));
+
+/** Reasons for stopping come first, then decisive messages. The catalog's order breaks ties. */
+export function sortCauses(
+  causes: readonly Cause[],
+  matches: readonly RuleMatch[],
+  fatal: ReadonlySet<string>,
+): Cause[] {
+  const byId = groupBy(matches, ({ id }) => id);
+  const getWeight = ({ id }: Cause): number =>
+    fatal.has(id)
+      ? 3
+      : Math.max(0, ...(byId.get(id) ?? []).map((each) => (isLast(each) ? 2 : each.isDecisive ? 1 : 0)));
+  return causes.toSorted((a, b) => getWeight(b) - getWeight(a));
+}
 
 /** Ids of the causes that stopped members name themselves. etcd prints errors in its flags without a level. */
 export function listFatalCauses(
-  observed: readonly Observation[],
+  observed: readonly RuleMatch[],
   { members }: Evidence,
   causes: readonly Cause[],
 ): Set<string> {
   const stopped = members.flatMap(({ name, notRunning }) => (notRunning ? name : []));
-  const isFatal = (each: Observation): boolean =>
+  const isFatal = (each: RuleMatch): boolean =>
     each.certainty === 'proved' &&
     (isLast(each) || isRootOf(causes, each.id, 'member-down')) &&
     each.lines?.some(({ host = '', isOwn }) => isOwn && stopped.includes(host)) === true;
   const all = observed.filter(isFatal);
-  const getTime = ({ lines = [] }: Observation): number =>
+  const getTime = ({ lines = [] }: RuleMatch): number =>
     lines.reduce((last, { at = 0, lastAt = at }) => Math.max(last, lastAt), 0);
   // The log also has the start before, whose fault may be fixed by now.
-  const isOutdated = (each: Observation): boolean =>
+  const isOutdated = (each: RuleMatch): boolean =>
     all.some((other) => other.hosts[0] === each.hosts[0] && getTime(other) > getTime(each));
   return new Set(all.filter((each) => !isOutdated(each)).map(({ id }) => id));
 }
@@ -97,14 +114,14 @@ export function listFatalCauses(
  * A cause proved by measured facts replaces its lookalikes and all possible causes. Other causes from log lines become
  * at most likely, since logs also report past faults. Remaining faults show in the next inspection. But a member's reason for
  * stopping stands, unless the facts describe the same fault more exactly.
- * @param ids of the causes that measured facts prove, and of those that stopped members name
  */
 export function preferMeasuredCauses(
   findings: readonly Finding[],
-  { certain, fatal }: Record<'certain' | 'fatal', ReadonlySet<string>>,
+  { checked, fatal }: { checked: readonly RuleMatch[]; fatal: ReadonlySet<string> },
   { door }: Evidence,
   causes: readonly Cause[],
 ): Finding[] {
+  const certain = new Set<string>(checked.flatMap(({ id, certainty }) => (certainty === 'proved' ? id : [])));
   const proved = findings.filter(({ id }) => certain.has(id));
   if (door === 'lines' || proved.length === 0) return [...findings];
   return findings.flatMap((finding) => {

@@ -1,9 +1,11 @@
 /** Finds log lines about errors that no rule explains. */
+
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
+import type { RuleMatch } from '../causes/types.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { describeService, USUAL_SERVICE } from '../fix/service.ts';
-import type { Diagnosis, Observation } from '../types.ts';
+import type { Diagnosis } from '../types.ts';
 import { quoteLine } from './patterns.ts';
 import { listSearchLinks } from './search-link.ts';
 
@@ -14,7 +16,7 @@ const MAX_PASTE_LINES = 1000;
 /** Returns error lines that no observation explains, and what to gather. */
 export function collectUnknownLines(
   { door, lines, manager, members }: Evidence,
-  observations: readonly Observation[],
+  observations: readonly RuleMatch[],
   unexplained: readonly string[],
 ): Diagnosis['unknown'] {
   const known = new Set<LogLine>(observations.flatMap((each) => each.lines ?? []));

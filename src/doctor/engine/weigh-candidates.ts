@@ -1,10 +1,13 @@
 /** What a pasted text shows of a client's connection: it rules out candidates of a symptom, supports them, or decides. */
+
 import { t } from '../../base/language.ts';
+import type { CauseId } from '../causes/ids.ts';
+import type { Cause, Family, Remedy, RuleMatch } from '../causes/types.ts';
+import { ANSWER } from '../checks/client-tls.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { hasCa, hasCertificate, readTypedCommands } from '../log/typed-command.ts';
 import { isReachableAt, memoize, parseUrl, splitList, type UrlParts } from '../queries.ts';
-import { ANSWER, suspectClient } from '../rules/client-tls-settings.ts';
-import type { Cause, Family, Observation, Steps } from '../types.ts';
+import { findCause } from './finding.ts';
 
 type Subject =
   | 'client port dialled'
@@ -18,7 +21,7 @@ type Subject =
 type Shown = Partial<Record<Subject, { holds: boolean; text?: string }>> & { target?: string };
 
 /** Each is the lack of one thing, and matters only where the others are there. */
-const LACKS: Readonly<Record<string, readonly [lacking: Subject, ...needed: Subject[]]>> = {
+const LACKS: Readonly<Partial<Record<CauseId, readonly [lacking: Subject, ...needed: Subject[]]>>> = {
   'client-dials-peer-port': ['client port dialled'],
   'http-to-tls-port': ['dialled with TLS', 'served with TLS'],
   'tls-to-http-port': ['served with TLS', 'dialled with TLS'],
@@ -26,7 +29,7 @@ const LACKS: Readonly<Record<string, readonly [lacking: Subject, ...needed: Subj
   'client-without-ca': ['CA given', 'dialled with TLS', 'CA required'],
 };
 /** What a symptom shows by itself. */
-const SHOWN_BY: Readonly<Record<string, readonly Subject[]>> = {
+const SHOWN_BY: Readonly<Partial<Record<RuleMatch['id'], readonly Subject[]>>> = {
   'unknown-authority': ['dialled with TLS', 'CA required'],
   'client-certificate-refused': ['certificate required'],
   'certificate-required': ['certificate required'],
@@ -97,7 +100,7 @@ const PEER_PORT = /(?::|\bport[= ])2380\b(?!\/(?:raft|members|version))/;
 const OTHER_SERVER = /:(?:6443|10250|443)\b|\bkubelet\b|\bpull\b/;
 
 /** The address in the error itself. */
-function showFailed({ id, lines = [] }: Pick<Observation, 'id' | 'lines'>): Shown {
+function showFailed({ id, lines = [] }: Pick<RuleMatch, 'id' | 'lines'>): Shown {
   const { 'client port dialled': _, ...dialled } = showDialled(
     lines.flatMap(({ target = '' }) => (/^https?:/.test(target) && parseUrl(target)) || []),
   );
@@ -174,7 +177,7 @@ export interface Weight {
   /** Of the fix. */
   values?: Record<string, string>;
   title?: string;
-  steps?: Steps;
+  remedy?: Remedy;
 }
 
 /**
@@ -182,9 +185,9 @@ export interface Weight {
  * @param sign the client's error that the cause would explain
  */
 export function weighCandidate(
-  { id, family }: Pick<Cause, 'id' | 'family'>,
+  { id, family, suggestedByClient }: Pick<Cause, 'id' | 'family' | 'suggestedByClient'>,
   evidence: Evidence,
-  sign?: Pick<Observation, 'id' | 'lines'>,
+  sign?: Pick<RuleMatch, 'id' | 'lines'>,
 ): Weight {
   if (evidence.door !== 'lines') return { verdict: 'open', evidence: [] };
   const shown = { ...(sign && showFailed(sign)), ...readShown(evidence) };
@@ -194,7 +197,7 @@ export function weighCandidate(
   if (lack?.holds === true || present.some((each) => shown[each]?.holds === false))
     return { verdict: 'ruled out', evidence: [] };
   const isDecided = lack !== undefined && present.every((each) => shown[each] !== undefined);
-  const suspicion = isDecided ? undefined : suspectClient(id, evidence);
+  const suspicion = isDecided ? undefined : suggestedByClient?.(evidence);
   if (suspicion !== undefined) return { ...suspicion, verdict: 'supported', evidence: [suspicion.evidence] };
   if (lack === undefined) return { verdict: 'open', evidence: [] };
   return {
@@ -205,16 +208,19 @@ export function weighCandidate(
 }
 
 /** What a client's configuration shows without an error: likely where it contradicts itself, possible where it lacks a file. */
-export function weighSettings(evidence: Evidence): Observation[] {
+export function weighSettings(evidence: Evidence, causes: readonly Cause[]): RuleMatch[] {
   const { clientSettings, program, lines } = evidence;
   if (clientSettings === undefined || TOOLS.includes(program?.id ?? '') || lines.some(({ raw }) => ANSWER.test(raw)))
     return [];
-  const found = Object.keys(LACKS).flatMap((id): Observation[] => {
-    const { verdict, ...shown } = weighCandidate({ id, family: 'client' }, evidence);
-    const isOpen = verdict === 'supported' && id.startsWith('client-without');
-    if (verdict !== 'decided' && !isOpen) return [];
-    return [{ ...shown, id, certainty: isOpen ? 'possible' : 'likely', hosts: [] }];
-  });
+  const found = Object.keys(LACKS)
+    .flatMap((id) => findCause(causes, id) ?? [])
+    .flatMap((cause): RuleMatch[] => {
+      const { id } = cause;
+      const { verdict, ...shown } = weighCandidate(cause, evidence);
+      const isOpen = verdict === 'supported' && id.startsWith('client-without');
+      if (verdict !== 'decided' && !isOpen) return [];
+      return [{ ...shown, id, certainty: isOpen ? 'possible' : 'likely', hosts: [] }];
+    });
   const likely = found.filter(({ certainty }) => certainty === 'likely');
   return likely.length > 0 ? likely : found;
 }

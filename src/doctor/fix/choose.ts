@@ -1,4 +1,5 @@
 /** Chooses the smallest run of this program that fixes the findings; the others need manual steps. Pure. */
+import type { CauseId } from '../causes/ids.ts';
 import type { Evidence } from '../evidence.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 
@@ -12,7 +13,11 @@ export interface FixChoice {
 }
 
 /** Fixed by renewing the certificates that are due. Revoked or weak ones are not due, so they need `renew-all`. */
-const DUE: ReadonlySet<string> = new Set(['certificate-expired', 'certificate-not-yet-valid', 'host-renewal-failed']);
+const DUE: ReadonlySet<string> = new Set<CauseId>([
+  'certificate-expired',
+  'certificate-not-yet-valid',
+  'host-renewal-failed',
+]);
 
 /** Fixes that an embedded cluster cannot have. */
 const OF_PROFILE: readonly Finding['fix']['by'][] = ['new-ca', 'names'];

@@ -1,7 +1,8 @@
 /** Where the programs that set up etcd keep the files that a client of it needs. Pure. */
+
 import type { Evidence } from '../evidence.ts';
 import { judgeOnce } from '../log/whole-text.ts';
-import { listSurroundings } from './platform.ts';
+import { listPlatforms } from './platform.ts';
 
 export interface ClientFiles {
   /** Of the program that made them. */
@@ -54,12 +55,11 @@ const isOfKubeadm = judgeOnce((lines) =>
 
 /** Of a pasted text only. Undefined: not known, or etcdctl has them there by itself (OpenShift, RKE). */
 export function findClientFiles(evidence: Pick<Evidence, 'door' | 'lines' | 'manager'>): ClientFiles | undefined {
-  const surroundings = listSurroundings(evidence);
+  const platforms = listPlatforms(evidence);
   const { kind, name = '' } = evidence.manager ?? {};
-  if (evidence.door !== 'lines' || surroundings.includes('openshift') || surroundings.includes('microk8s'))
-    return undefined;
-  if (surroundings.includes('minikube')) return MINIKUBE;
-  if (surroundings.includes('kubespray')) return KUBESPRAY;
+  if (evidence.door !== 'lines' || platforms.includes('openshift') || platforms.includes('microk8s')) return undefined;
+  if (platforms.includes('minikube')) return MINIKUBE;
+  if (platforms.includes('kubespray')) return KUBESPRAY;
   if (kind === 'k3s') return ofRancher(name.startsWith('rke2') ? 'rke2' : 'k3s');
   if (kind === 'k0s') return K0S;
   const isOther = kind === 'rke' || kind === 'etcd-manager' || kind === 'talos' || kind === 'windows';

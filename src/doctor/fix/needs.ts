@@ -4,19 +4,19 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, getQuorum } from '../../etcd/members.ts';
+import type { Need, RemedyStep, RuleMatch } from '../causes/types.ts';
+import { listSuspects } from '../checks/known-faults.ts';
+import { evaluateQuorum } from '../checks/quorum.ts';
 import type { Evidence, Manager } from '../evidence.ts';
 import { findMemberAt } from '../queries.ts';
-import { listSuspects } from '../rules/known-faults.ts';
-import { judgeQuorum } from '../rules/quorum.ts';
-import type { Need, Observation, Step } from '../types.ts';
-import { listSurroundings, type Surroundings } from './platform.ts';
+import { listPlatforms, type Platform } from './platform.ts';
 
 /** What a fix is chosen by. */
 export interface Situation {
   /** False also if only log lines say so. */
   hasQuorum?: boolean;
   isMajorityGone?: boolean;
-  surroundings: readonly Surroundings[];
+  platforms: readonly Platform[];
   /** Other ends of the connections in the log. */
   remotes: readonly string[];
   /** Undefined: not known. */
@@ -68,7 +68,7 @@ const checkRelease = ({ suspectReleases }: Judged): Check => ({
 
 /** After the removal of a member the others must still have a quorum. */
 function canSpareMember({ evidence, blamed }: Judged): true | undefined {
-  const { health, hasQuorum } = judgeQuorum(evidence);
+  const { health, hasQuorum } = evaluateQuorum(evidence);
   if (health === undefined || hasQuorum !== true) return undefined;
   const up = health.members.filter((member) => member.up && member.role !== 'learner');
   const others = unique(up.flatMap(({ name, sample }) => (blamed.includes(name) ? [] : (sample.memberId ?? name))));
@@ -96,7 +96,7 @@ const OWN_LIST = /not a member of the etcd cluster\. Found \[([^\]]{1,2000})\]/;
 function isAlone({ evidence }: Judged): boolean | undefined {
   const [printed] = evidence.lines.flatMap(({ raw }) => OWN_LIST.exec(raw)?.[1] ?? []);
   if (printed !== undefined) return !/[\s,]/.test(printed);
-  const { health } = judgeQuorum(evidence);
+  const { health } = evaluateQuorum(evidence);
   if (health === undefined) return undefined;
   const isComplete =
     evidence.door === 'profile' || evidence.members.some(({ memberList = [] }) => memberList.length > 0);
@@ -115,7 +115,7 @@ const NEEDS: Readonly<Record<Need, NeedRule>> = {
   quorum: { holds: ({ hasQuorum }) => hasQuorum },
   'others-healthy': { holds: canSpareMember, check: checkOthers },
   'data-copied': { holds: hasCopy },
-  'quorum-lost': { holds: ({ evidence }) => judgeQuorum(evidence).isMajorityGone, check: checkMembers },
+  'quorum-lost': { holds: ({ evidence }) => evaluateQuorum(evidence).isMajorityGone, check: checkMembers },
   alone: { holds: isAlone, check: checkMembers },
   'no-release-fault': {
     holds: ({ suspectReleases }) => suspectReleases.length === 0 || undefined,
@@ -124,12 +124,8 @@ const NEEDS: Readonly<Record<Need, NeedRule>> = {
 };
 
 /** @param isSaidLost log lines tell of a lost quorum, which counts only if no member could be asked */
-export function judgeSituation(
-  evidence: Evidence,
-  observations: readonly Observation[],
-  isSaidLost: boolean,
-): Situation {
-  const verdict = judgeQuorum(evidence);
+export function judgeSituation(evidence: Evidence, observations: readonly RuleMatch[], isSaidLost: boolean): Situation {
+  const verdict = evaluateQuorum(evidence);
   const hasQuorum = verdict.hasQuorum ?? (isSaidLost ? false : undefined);
   const hosts = observations.flatMap((each) => each.hosts);
   const judged: Judged = {
@@ -141,7 +137,7 @@ export function judgeSituation(
   return {
     ...verdict,
     hasQuorum,
-    surroundings: listSurroundings(evidence, observations),
+    platforms: listPlatforms(evidence, observations),
     remotes: unique(observations.flatMap(({ values }) => values?.remote ?? [])),
     holds: (need) => NEEDS[need].holds(judged),
     getCheck: (need) => NEEDS[need].check?.(judged),
@@ -149,7 +145,7 @@ export function judgeSituation(
 }
 
 /** In the place of steps that cannot be shown yet stand their checks. */
-export function selectSteps(steps: readonly Step[], { holds, getCheck }: Situation, kind: keyof Check): string[] {
+export function selectSteps(steps: readonly RemedyStep[], { holds, getCheck }: Situation, kind: keyof Check): string[] {
   return unique(
     steps.flatMap((step) => {
       if (typeof step === 'string') return [step];

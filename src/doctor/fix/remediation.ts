@@ -3,9 +3,11 @@
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { isHttp } from '../../etcd/peer-tls.ts';
+import { CATALOGUE } from '../catalogue.ts';
 import { CHANGED, UNEXPLAINED } from '../changes/explain.ts';
+import { getHostClockError } from '../checks/clocks.ts';
+import { findCause } from '../engine/finding.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
-import { getHostClockError } from '../rules/clocks.ts';
 import type { Diagnosis } from '../types.ts';
 import { listPeerUrls } from './peer-tls.ts';
 
@@ -62,23 +64,6 @@ const closedFolders = ({ files, dataDir }: MemberEvidence): string[] => [
   ),
 ];
 
-/** Lines of a unit that can produce a cause. Other lines of a drop-in stay unchanged. */
-const DIRECTIVES: Readonly<Record<string, RegExp>> = {
-  'fd-limit': /^(?:LimitNOFILE|TasksMax|LimitNPROC)$/,
-  'out-of-memory': /^(?:Memory(?:Max|High|Limit)|LimitAS)$/,
-  'apparmor-denied':
-    /^(?:Protect(?:System|Home)|(?:ReadOnly|ReadWrite|Inaccessible)Paths|PrivateNetwork|IPAddressDeny|RestrictAddressFamilies)$/,
-  'service-environment': /^(?:User|Group|WorkingDirectory|RootDirectory|EnvironmentFile|ExecStartPre)$/,
-  'data-dir-not-writable': /^(?:User|Group)$/,
-  'file-unreadable': /^(?:User|Group)$/,
-  'wrong-binary': /^ExecStart$/,
-  'unknown-flag': /^ExecStart$/,
-  'flag-value': /^ExecStart$/,
-  'setting-given-twice': /^(?:ExecStart|EnvironmentFile)$/,
-  'proxy-in-environment': /^Environment$/,
-  'peer-unreachable': /^(?:IPAddressDeny|PrivateNetwork)$/,
-};
-
 /** No known cause explains why the member is down, and it ran without these: any line of a unit can keep a service from starting. */
 function listNewDropIns(
   { name, process }: MemberEvidence,
@@ -97,7 +82,9 @@ function faultyDropIns(
   { name, directives = [] }: MemberEvidence,
   findings: Diagnosis['findings'],
 ): { host: string; path: string }[] {
-  const keys = findings.flatMap(({ id, hosts }) => (hosts.includes(name) ? (DIRECTIVES[id] ?? []) : []));
+  const keys = findings.flatMap(({ id, hosts }) =>
+    hosts.includes(name) ? (findCause(CATALOGUE.causes, id)?.unitDirectives ?? []) : [],
+  );
   const paths = directives
     // The unit itself has this user.
     .filter(({ key, value }) => value !== 'etcd' && keys.some((each) => each.test(key)))

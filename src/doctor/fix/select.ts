@@ -1,112 +1,99 @@
+/** Selects the remedy of a cause that fits the cluster. */
+
 import { formatList } from '../../base/format.ts';
 import { unique } from '../../base/unique.ts';
-import type { FixableCause } from '../engine/finding.ts';
+import { type Cause, getStepText, type Remedy, type RemedyContext, type RemedyStep } from '../causes/types.ts';
 import type { MemberEvidence } from '../evidence.ts';
 import { isLoopback } from '../queries.ts';
-import { type Cause, type Finding, type Fix, getStepText, type Step, type Steps, withText } from '../types.ts';
+import type { Finding, SelectedFix } from '../types.ts';
 import { type Situation, selectSteps } from './needs.ts';
 import { findProcedure } from './procedures.ts';
 import { type Command, describeService, type Service } from './service.ts';
-import { BY_SETTING, type Setting } from './steps-by-setting.ts';
-import { BY_SURROUNDINGS } from './steps-by-surroundings.ts';
 
-const ROWS = Object.entries({ ...BY_SETTING, ...BY_SURROUNDINGS }).map(([key, steps]) => {
-  const [causes = '', setting] = key.split(' @');
-  const words: Step[] = [];
-  const commands: Step<Command>[] = [];
-  for (const step of steps) {
-    const text = getStepText(step);
-    if (typeof text === 'function') commands.push(text);
-    else if (text.startsWith('$ ')) commands.push(withText(step, text.slice(2)));
-    else words.push(withText(step, text));
-  }
-  return { causes: causes.split(' '), setting, words, commands };
-});
+const withText = (step: RemedyStep<Command>, text: string): RemedyStep =>
+  typeof step === 'object' ? { ...step, text } : text;
 
 /** Commands that the service does not have are left out. */
-const resolveCommands = (commands: readonly Step<Command>[], service: Service): Step[] =>
+const resolveCommands = ({ commands = [] }: Remedy, service: Service): RemedyStep[] =>
   commands.flatMap((step) => {
     const command = getStepText(step);
     const text = typeof command === 'string' ? command : command(service);
     return text === '' ? [] : [withText(step, text)];
   });
 
-/** Where most members are lost, the data of one that is left is saved and restored. */
+/** Replaces "…" by the instructions that were overridden. */
+const expand = <T extends RemedyStep>(steps: readonly T[], usual: readonly T[]): T[] =>
+  steps.flatMap((step) => (step === '…' ? usual : [step]));
+
+const listInstructions = ({ instructions }: Remedy): RemedyStep[] => [instructions].flat();
+
+/** Pages of the app, by the command that they replace. A restore starts with saving the data of a remaining member. */
 const PAGES = [
   ['member', 'members'],
   ['snapshot save', 'restore'],
 ] as const;
 
-/** @param observed steps for what was observed, which outrank all others */
+/** @param observed the remedy of the rule that matched, which outranks all others */
 export function selectFix(
-  { id, fix }: Cause,
+  cause: Cause,
   member: Pick<MemberEvidence, 'manager' | 'container'>,
   situation: Situation,
-  observed?: Steps,
-): Pick<FixableCause, 'fix' | 'withProfile'> {
-  const { hasQuorum, isMajorityGone, surroundings } = situation;
+  observed?: Remedy,
+): Pick<Finding, 'fix' | 'withProfile'> {
+  const { hasQuorum, isMajorityGone, platforms } = situation;
   const withoutQuorum = hasQuorum === false;
-  const find = (...settings: (Setting | false | undefined)[]) =>
-    settings
-      .map((wanted) => ROWS.find(({ causes, setting }) => setting === wanted && causes.includes(id)))
-      .find((row) => row !== undefined);
-  // Members that run, but have no leader yet, are no lost majority.
+  // Members that run but have no leader yet are not a lost majority.
   const withoutMajority = withoutQuorum && isMajorityGone !== false;
-  const row = find(
-    ...surroundings,
+  const findRemedy = (...contexts: (RemedyContext | false | undefined)[]): Remedy | undefined =>
+    contexts.flatMap((context) => (context && cause.remedies?.[context]) || [])[0];
+  const local = findRemedy(
+    ...platforms,
     member.manager?.kind,
     withoutQuorum && 'no-quorum',
     withoutMajority && 'no-majority',
   );
-  const own = row && { ...row, words: row.words.flatMap((each) => (each === '…' ? fix.words : each)) };
-  const { words: given, commands: known = [] } = insertUsual(observed, own ?? fix);
-  const words = given.flatMap((step) => nameRemotes(step, situation));
-  const service = describeService(member, surroundings);
-  const commands = resolveCommands(known, service);
-  const usual = selectSteps(words, situation, 'words');
-  const ofProfile = find(withoutMajority && 'profile-without-majority', 'profile');
-  const ownCommands = selectSteps(
-    replaceMemberSteps(commands, ofProfile ? resolveCommands(ofProfile.commands, service) : []),
-    situation,
-    'withProfile',
-  );
-  const procedure = findProcedure([...words, ...commands], situation);
-  const page = PAGES.find(([command]) => ownCommands.some((each) => each.startsWith(`etcd-wizard ${command} `)))?.[1];
+  const usual = local ? { ...local, instructions: expand(listInstructions(local), listInstructions(cause)) } : cause;
+  const remedy = observed ? mergeRemedies(observed, usual) : usual;
+
+  const service = describeService(member, platforms);
+  const instructions = listInstructions(remedy).flatMap((step) => nameRemotes(step, situation));
+  const commands = resolveCommands(remedy, service);
+  const words = selectSteps(instructions, situation, 'words');
+  const procedure = findProcedure([...instructions, ...commands], situation);
+  const fix: SelectedFix = {
+    ...(cause.fixedBy && { by: cause.fixedBy }),
+    words,
+    commands: selectSteps(commands, situation, 'command'),
+    ...(procedure && { procedure }),
+    ...(withoutQuorum && { withoutQuorum }),
+  };
+
+  const ofProfile = findRemedy(withoutMajority && 'profile-without-majority', 'profile');
+  if (ofProfile === undefined) return { fix };
+  const own = selectSteps(replaceMemberSteps(commands, resolveCommands(ofProfile, service)), situation, 'withProfile');
+  const page = PAGES.find(([command]) => own.some((each) => each.startsWith(`etcd-wizard ${command} `)))?.[1];
   return {
-    fix: {
-      ...(fix.by && { by: fix.by }),
-      words: usual,
-      commands: selectSteps(commands, situation, 'command'),
-      ...(procedure && { procedure }),
-      ...(withoutQuorum && { withoutQuorum }),
+    fix,
+    withProfile: {
+      words: unique(expand(selectSteps(listInstructions(ofProfile), situation, 'words'), words)),
+      commands: own,
+      ...(page && { page }),
     },
-    ...(ofProfile && {
-      withProfile: {
-        words: unique(
-          selectSteps(ofProfile.words, situation, 'words').flatMap((each) => (each === '…' ? usual : each)),
-        ),
-        commands: ownCommands,
-        ...(page && { page }),
-      },
-    }),
   };
 }
 
-/** "…" among the steps for what was observed stands for those of the setting. */
-function insertUsual(observed: Steps | undefined, usual: Fix): Fix {
-  if (observed === undefined) return usual;
-  const { commands = [] } = observed;
-  const words = [observed.words].flat();
-  return words.includes('…')
-    ? {
-        words: words.flatMap((each) => (each === '…' ? usual.words : each)),
-        commands: [...commands, ...(usual.commands ?? [])],
-      }
-    : { words, commands };
+/** A rule's remedy replaces the usual one, unless it includes it with "…". */
+function mergeRemedies(observed: Remedy, usual: Remedy): Remedy {
+  const instructions = listInstructions(observed);
+  if (!instructions.includes('…')) return observed;
+  return {
+    instructions: expand(instructions, listInstructions(usual)),
+    commands: [...(observed.commands ?? []), ...(usual.commands ?? [])],
+  };
 }
 
 /** {remotes}: where to act, if the log names the other ends. Without them the sentence is left out. */
-function nameRemotes(step: Step, { remotes }: Situation): Step[] {
+function nameRemotes(step: RemedyStep, { remotes }: Situation): RemedyStep[] {
   const text = getStepText(step);
   if (typeof text !== 'string' || !text.includes('{remotes}')) return [step];
   const named = remotes.filter((remote) => !isLoopback(remote)).map((remote) => remote.replace(/[{}]/g, ''));
@@ -120,9 +107,9 @@ function nameRemotes(step: Step, { remotes }: Situation): Step[] {
 }
 
 /** Steps with needs are what this program does itself. */
-function replaceMemberSteps(usual: readonly Step[], own: readonly Step[]): Step[] {
+function replaceMemberSteps(usual: readonly RemedyStep[], own: readonly RemedyStep[]): RemedyStep[] {
   const first = usual.findIndex((step) => typeof step !== 'string');
-  const others: Step[] = usual.filter((step) => typeof step === 'string');
+  const others: RemedyStep[] = usual.filter((step) => typeof step === 'string');
   return others.toSpliced(first < 0 ? others.length : first, 0, ...own);
 }
 
@@ -153,5 +140,3 @@ export const fixWithoutProfile = ({ withProfile: _withProfile, fix, ...finding }
   ...finding,
   fix: { ...fix, commands: fix.commands.filter((each) => !/\bPROFILE\b/.test(each)) },
 });
-
-export const LISTED_CAUSES: readonly string[] = ROWS.flatMap(({ causes }) => causes);

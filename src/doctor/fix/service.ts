@@ -1,8 +1,9 @@
 /** Commands for what starts etcd on a host: a unit of systemd, a service of OpenRC, a container or a pod. Pure. */
+
 import { cleanLine } from '../../base/clean.ts';
 import { quote } from '../../base/quote.ts';
 import type { MemberEvidence } from '../evidence.ts';
-import type { Surroundings } from './platform.ts';
+import type { Platform } from './platform.ts';
 
 /** Its commands. Each is '' where there is no such command, or where what starts etcd is not known. */
 export interface Service {
@@ -158,7 +159,7 @@ const ETCD_MANAGER: Service = {
   all: 'sudo crictl ps -a | grep etcd-manager',
 };
 
-const OF_SURROUNDINGS: Partial<Record<Surroundings, Service>> = { microk8s: createUnit('snap.microk8s.daemon-etcd') };
+const PLATFORM_SERVICES: Partial<Record<Platform, Service>> = { microk8s: createUnit('snap.microk8s.daemon-etcd') };
 
 /** Names come from hosts and pasted text. Real ones have no other characters, which could be taken for a placeholder. */
 const toWord = (name: string | undefined): string | undefined =>
@@ -169,9 +170,9 @@ export const USUAL_SERVICE = createUnit('etcd');
 
 export function describeService(
   { manager, container }: Pick<MemberEvidence, 'manager' | 'container'>,
-  surroundings: readonly Surroundings[] = [],
+  platforms: readonly Platform[] = [],
 ): Service {
-  const special = surroundings.flatMap((each) => OF_SURROUNDINGS[each] ?? [])[0];
+  const special = platforms.flatMap((each) => PLATFORM_SERVICES[each] ?? [])[0];
   if (special !== undefined) return special;
   const name = toWord(manager?.name);
   const { tool, owner } = container ?? (manager?.kind === 'container' ? { tool: 'docker' } : {});

@@ -4,7 +4,8 @@ import { decodeText } from '../../base/decode-text.ts';
 import { t } from '../../base/language.ts';
 import { FIND_CLIENTS_SCRIPT } from '../../hosts/scripts/find-clients.ts';
 import type { Transport } from '../../hosts/transport.ts';
-import { CLIENTS, readClientConfigs } from '../client/read/index.ts';
+import { CLIENTS } from '../client/read/clients.ts';
+import { readClientConfigs } from '../client/read/index.ts';
 import { HostScripts } from './client-check/remote-host.ts';
 
 /** The file's text is not kept: it may hold passwords. */

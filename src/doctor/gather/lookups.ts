@@ -9,9 +9,9 @@ import { forEachHost, unlessAborted } from '../../base/parallel.ts';
 import { unique } from '../../base/unique.ts';
 import { stripBrackets } from '../../pki/hostname.ts';
 import { parseIp } from '../../pki/ip.ts';
+import { NO_ANSWER_CODE } from '../checks/dials.ts';
 import type { DialEvidence, LookupEvidence, MemberEvidence } from '../evidence.ts';
 import { parseUrl } from '../queries.ts';
-import { NO_ANSWER_CODE } from '../rules/dials.ts';
 
 interface MemberUrls {
   clientUrl?: string | undefined;

@@ -1,4 +1,5 @@
 /** Reads what openssl prints of certificates: x509 with any of its options, s_client and verify. */
+
 import { normalizeIp } from '../../pki/ip.ts';
 import type { PrintedCertificate, PrintedFacts, PrintedOutput } from './types.ts';
 

@@ -1,4 +1,5 @@
 /** A client's configuration in a pasted text: its settings as evidence, and fixes in its own syntax. */
+
 import { posix } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';

@@ -1,4 +1,5 @@
 /** Reads what commands print of a host: its files, its network, and its units. */
+
 import { posix } from 'node:path';
 import type { Listener } from '../../base/facts.ts';
 import { unique } from '../../base/unique.ts';

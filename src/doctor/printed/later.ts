@@ -1,17 +1,17 @@
 /** What a text shows after some of its lines: newer facts, which may contradict them. */
 
 import { formatMemberId } from '../../etcd/members.ts';
+import type { RuleMatch } from '../causes/types.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { getPeer } from '../log/recovered.ts';
 import { findMemberAt, getMemberList, isIpAddress, isLoopback, memoize, parseUrl } from '../queries.ts';
-import type { Observation } from '../types.ts';
 import type { Printed, PrintedFacts } from './types.ts';
 
 /**
  * Facts of the hosts in question, and what any host was told of the cluster. Empty if the place of a line in the text is not
  * known.
  */
-export function listLater(suspect: Observation, evidence: Evidence, others: readonly LogLine[]): Printed[] {
+export function listLater(suspect: RuleMatch, evidence: Evidence, others: readonly LogLine[]): Printed[] {
   const { lines = [] } = suspect;
   const newest = [...lines, ...others].reduce((last, { row = Number.POSITIVE_INFINITY }) => Math.max(last, row), 0);
   const isSubject = (given: string | undefined): boolean => {
@@ -79,7 +79,7 @@ export function nameEndpoint(url: string, from: string | undefined, evidence: Ev
 }
 
 /** The host at fault, else the one that logged the line. */
-export function nameSubject({ hosts: [blamed] }: Observation, line: LogLine, evidence: Evidence): string | undefined {
+export function nameSubject({ hosts: [blamed] }: RuleMatch, line: LogLine, evidence: Evidence): string | undefined {
   const { side, port, target, host } = line;
   if (blamed !== undefined && !isLoopback(blamed)) return nameHost(blamed, evidence);
   const peer = getPeer(line);

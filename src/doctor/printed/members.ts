@@ -1,4 +1,5 @@
 /** Members that a printed member list has, beside those whose settings a text shows. */
+
 import { findListed } from '../../etcd/members.ts';
 import type { DialEvidence, Evidence, Manager, MemberEvidence } from '../evidence.ts';
 import { parseUrl } from '../queries.ts';

@@ -1,4 +1,5 @@
 /** Reads what certificates are made from: requests and profiles of cfssl, openssl's configuration, cert-manager, easy-rsa. */
+
 import { normalizeIp, parseIp } from '../../pki/ip.ts';
 import type { PlannedCertificate, PrintedFacts, PrintedOutput } from './types.ts';
 

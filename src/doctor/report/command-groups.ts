@@ -1,4 +1,5 @@
 /** The commands of a report, for copying. */
+
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import type { Finding } from '../types.ts';

@@ -1,4 +1,5 @@
 /** Fits an answer into a few lines by choosing among whole forms of its parts. Nothing is ever cut. */
+
 import { displayWidth, wrap } from '../../terminal/width.ts';
 import type { ReportSection } from './sections.ts';
 

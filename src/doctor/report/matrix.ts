@@ -3,10 +3,11 @@ import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
 import { getAlert } from '../../pki/alerts.ts';
 import type { VerifyCode, VerifyProblem } from '../../pki/problems.ts';
+import type { Catalogue, Family } from '../causes/types.ts';
+import { simulateHandshakes } from '../checks/handshakes.ts';
 import type { DialEvidence, Evidence } from '../evidence.ts';
 import { hasReachedTls, isController } from '../queries.ts';
-import { simulateHandshakes } from '../rules/handshakes.ts';
-import type { Catalogue, Family, Finding } from '../types.ts';
+import type { Finding } from '../types.ts';
 
 export interface MatrixCell {
   /** unchecked: no connection attempt was possible. self: a member does not dial its own peer port. */
@@ -41,7 +42,7 @@ interface BlamedCause {
 
 /** Returns a matrix for each port with connection attempts or evaluated certificates. */
 export function buildMatrices(evidence: Evidence, findings: readonly Finding[], { causes }: Catalogue): Matrix[] {
-  const families = new Map(causes.map(({ id, family }) => [id, family]));
+  const families = new Map<string, Family>(causes.map(({ id, family }) => [id, family]));
   const blamed = findings
     .filter(({ certainty }) => certainty !== 'possible')
     .flatMap(({ id, title, hosts }): BlamedCause[] => {

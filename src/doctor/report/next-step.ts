@@ -1,12 +1,14 @@
 /** The one step that takes an undecided answer further, and the words that introduce it. */
+
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { CATALOGUE } from '../catalogue.ts';
+import type { Family } from '../causes/types.ts';
 import { CLIENTS } from '../client/read/clients.ts';
 import { NOT_SHOWN } from '../context/all-clear.ts';
 import { findCause } from '../engine/finding.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import type { Certainty, Diagnosis, Family } from '../types.ts';
+import type { Certainty, Diagnosis } from '../types.ts';
 import { ASK_FOR_TARGET, findSavedClusters, type SavedCluster, suggestCommands } from './suggest-commands.ts';
 
 interface Explained {

@@ -4,10 +4,15 @@
  * The patterns match a finding's evidence, which in JSON is always English: a quoted log line or one of the doctor's own sentences.
  * That keeps retired ids out of the rules. test/compatibility/finding-ids.test.ts fails if a rewording loses one.
  */
+
 import { anyOf } from '../any-of.ts';
+import type { CauseId } from '../causes/ids.ts';
 
 /** Ids, each with the evidence for which it applies. */
 export type IdsByEvidence = Readonly<Record<string, RegExp>>;
+
+/** Rejects a key that is not a cause. */
+type ByCause = Partial<Record<CauseId, CauseId | IdsByEvidence>>;
 
 const ALWAYS = /^/;
 
@@ -18,7 +23,7 @@ export const GROUPED: Readonly<Record<string, string>> = {
   'discovery-registered': 'discovery-failed',
   'discovery-unreachable': 'discovery-failed',
   'discovery-waiting': 'discovery-failed',
-};
+} satisfies ByCause;
 
 /** Causes that a release printed as `id`, with the broader ids that earlier ones gave to the same fault. The first match is printed. */
 export const SPLIT: Readonly<Record<string, IdsByEvidence>> = {
@@ -48,7 +53,7 @@ export const SPLIT: Readonly<Record<string, IdsByEvidence>> = {
   'service-environment': { 'start-timeout': /because a timeout was exceeded/ },
   'setup-stopped': { 'config-file-invalid': /couldn't parse as pod/, 'file-missing': /\/pki\/\S+: no such file/ },
   'unit-not-reloaded': { 'service-environment': ALWAYS },
-};
+} satisfies ByCause;
 
 /** Printed ids, with others that a release gave to the same fault. Most are narrower ids of the first release that were merged later. */
 export const ALIASES: Readonly<Record<string, IdsByEvidence>> = {
@@ -203,4 +208,4 @@ export const ALIASES: Readonly<Record<string, IdsByEvidence>> = {
     'binary-missing': /No such file|Permission denied|(?:command|file|etcd:|etcdctl:) not found|no etcd was found/i,
   },
   'wrong-file-content': { 'ca-as-certificate': /names no host/ },
-};
+} satisfies ByCause;

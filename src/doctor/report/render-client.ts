@@ -1,4 +1,5 @@
 /** Report sections for a client that was tested with its own settings. */
+
 import { formatCount, formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import type { ClientSummary, Finding } from '../types.ts';

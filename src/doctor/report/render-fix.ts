@@ -1,4 +1,5 @@
 /** Report sections for a fix. */
+
 import { t } from '../../base/language.ts';
 import type { Edit, SelectedFix } from '../types.ts';
 import { describePlaceholders, isComplete } from './placeholders.ts';

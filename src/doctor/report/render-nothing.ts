@@ -1,4 +1,5 @@
 /** The heading of a report without a finding. */
+
 import { t } from '../../base/language.ts';
 import { showsHealth } from '../context/all-clear.ts';
 import { reportWorkingClient } from './render-client.ts';

@@ -1,4 +1,5 @@
 /** The default answer: what is wrong, where, the deciding fact, and one fix or one next step. */
+
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { NOT_SHOWN } from '../context/all-clear.ts';
@@ -34,7 +35,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   const { findings, client } = input.diagnosis;
   const others = findings.filter((each) => each !== finding && each.certainty !== 'possible' && !each.under);
   const facts = listFactForms(evidence[0]).map((each) => [quoted(each)]);
-  const { least, exact, partial, whole, look } = listFixForms(finding, input.fixCommand);
+  const { least, exact, partial, whole, look } = listFixForms(finding, input);
   // The doctor without a target is no check of this finding.
   const isConfirmable = certainty === 'possible' || (certainty === 'likely' && input.next?.[0] !== ASK_FOR_TARGET);
   const next = isConfirmable ? reportNextStep(input, finding) : [];
@@ -111,10 +112,10 @@ interface FixForms {
 }
 
 /** Commands that change something appear only with all the words around them, and all together. */
-function listFixForms(finding: Finding, fixCommand: string | undefined): FixForms {
+function listFixForms(finding: Finding, { fixCommand, catalogue }: ReportInput): FixForms {
   const { words, commands } = finding.fix;
   const say = (...steps: string[]) => (steps.length === 0 ? [] : [text(t`Fix: ${steps.join(' ')}`)]);
-  const approach = describeProcedure(finding);
+  const approach = describeProcedure(finding, catalogue.causes);
   const beginnings = approach === undefined ? words.slice(0, 1).flatMap(listBeginnings) : [approach];
   const first = say(...beginnings.slice(0, 1));
   const rest = approach === undefined ? t`All steps` : t`Read all steps before you start`;

@@ -1,13 +1,15 @@
 /** Turns a diagnosis into report sections. Front ends add widths, symbols and colours. */
+
 import { clean } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
 import { nameProgram } from '../../base/program-name.ts';
 import { unique } from '../../base/unique.ts';
+import type { Catalogue } from '../causes/types.ts';
 import { formatChange } from '../changes/explain.ts';
 import { NOT_SHOWN } from '../context/all-clear.ts';
-import { observeLines } from '../engine/patterns.ts';
+import { matchPatterns } from '../engine/patterns.ts';
 import { formatTime } from '../queries.ts';
-import type { Catalogue, Diagnosis, Finding } from '../types.ts';
+import type { Diagnosis, Finding } from '../types.ts';
 import { explainNextStep } from './next-step.ts';
 import { reportClientDetails, reportSource } from './render-client.ts';
 import { reportFix } from './render-fix.ts';
@@ -130,7 +132,7 @@ function reportPossibleCauses(
   const ids = new Set(possible.map(({ id }) => id));
   const told = unique(possible.flatMap((finding) => finding.evidence));
   // Lines about what is over are no evidence.
-  const observed = observeLines(catalogue.symptoms, evidence.lines).filter((each) =>
+  const observed = matchPatterns(catalogue.symptoms, evidence.lines).filter((each) =>
     each.evidence.some((line) => told.includes(clean(line))),
   );
   const seen = new Set(observed.map(({ id }) => id));

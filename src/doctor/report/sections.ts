@@ -1,7 +1,8 @@
 /** What a report consists of. Front ends add widths, symbols and colours. */
 
+import type { Catalogue } from '../causes/types.ts';
 import type { Evidence } from '../evidence.ts';
-import type { Catalogue, Diagnosis } from '../types.ts';
+import type { Diagnosis } from '../types.ts';
 
 export interface ReportInput {
   diagnosis: Diagnosis;

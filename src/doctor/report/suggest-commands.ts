@@ -1,4 +1,5 @@
 /** Suggests the commands that gather more evidence about the cluster in a log. */
+
 import { quote, quotePath } from '../../base/quote.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { readClientFiles } from '../log/typed-command.ts';

@@ -2,33 +2,11 @@
 
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
-import { statesInLine } from '../causes/family.ts';
-import type { LogLine } from '../evidence.ts';
-import { isServedAt } from '../log/handed-out.ts';
-import type { Symptom } from '../types.ts';
+import type { Symptom } from '../causes/types.ts';
+import { clusterIsHealthy } from '../checks/contradictions.ts';
+import { checkDials } from '../checks/dials.ts';
+import { isFromGateway } from '../checks/refused-usage.ts';
 import { CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
-
-/** etcd dials its own client port and logs errors in the words of its gRPC release. */
-const DIALS_ITSELF =
-  /(?:^|[\s"])(?:etcdserver\/api\/v3rpc: |embed: )?Failed to dial \S{1,200}: connection error|addrConn\.createTransport failed to connect|^.{0,400}\[Channel #\d/;
-/** Only a server dials the address that it listens on. */
-const ANY_ADDRESS = /(?:Failed to dial |failed to connect to \{\s?"?(?:Addr: ")?)(?:0\.0\.0\.0|\[::\]):/;
-/** An answer of the JSON gateway with gRPC's code for "unavailable": the gateway reports its own call. */
-const ANSWERED = /\bcode"?[:=] ?14\b|ErrUnknownError/;
-
-/**
- * Whether a line comes from etcd's gateway, which is a client of its own server.
- * @param lines of the same text: journald tags gRPC's output with the shell that started etcd
- */
-export function isFromGateway({ raw, program, host, remote = '' }: LogLine, lines: readonly LogLine[]): boolean {
-  if (program === 'etcdctl' || program === 'curl') return false;
-  if (ANY_ADDRESS.test(raw)) return true;
-  if (ANSWERED.test(raw)) return /transport: authentication handshake failed/.test(raw);
-  if (!DIALS_ITSELF.test(raw)) return false;
-  const isBesideEtcd = (other: LogLine): boolean => other.program === 'etcd' && other.host === host;
-  if (program === 'etcd' || isServedAt(remote, lines)) return true;
-  return program === 'unknown' && host !== undefined && lines.some(isBesideEtcd);
-}
 
 export const CLIENT_SYMPTOMS: readonly Symptom[] = [
   {
@@ -36,17 +14,21 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     example:
       'addrConn.createTransport failed to connect to {0.0.0.0:2379 …}. Err: … remote error: tls: bad certificate',
     meaning: t`etcd refused itself: its JSON gateway dials its own client port and presents the server certificate there.`,
-    lineRules: [
+    patterns: [
       {
         match:
           /^remote error: tls: (?:bad certificate|unknown certificate|expired certificate|unsupported certificate)/,
+        on: 'error',
+        certainty: 'proved',
         blames: 'printer',
         when: (line, _match, lines) => isFromGateway(line, lines),
       },
-      statesInLine(/authentication handshake failed: EOF/, {
+      {
+        match: /authentication handshake failed: EOF/,
+        certainty: 'proved',
         blames: 'printer',
         when: (line, _match, lines) => isFromGateway(line, lines),
-      }),
+      },
     ],
     candidates: [
       'server-without-client-auth',
@@ -64,9 +46,9 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     id: 'server-refused',
     example: 'certificate verify failed',
     meaning: t`The client refused the server’s certificate; the line does not say why.`,
-    lineRules: [
-      statesInLine(
-        anyCaseOf([
+    patterns: [
+      {
+        match: anyCaseOf([
           /certificate verify failed(?! \((?:self|unable|cert|host|IP))(?!: (?:self|unable|cert|host|IP|excess|inval|unsuit|CA |EE |ca |ee |Miss|Basic))/,
           /CERTIFICATE_VERIFY_FAILED(?!.{0,60}certificate verify failed)(?!: )/,
           /verification of the server.{0,3}s certificate failed/,
@@ -77,7 +59,8 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
           'remote certificate is invalid',
           /Unable to verify the server.{0,3}s certificate/,
         ]),
-      ),
+        certainty: 'proved',
+      },
     ],
     candidates: [
       'wrong-ca',
@@ -99,9 +82,9 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     id: 'client-gives-no-reason',
     example: 'io.grpc.StatusRuntimeException: UNAVAILABLE: io exception',
     meaning: t`The client could not connect to etcd and gives no reason.`,
-    lineRules: [
-      statesInLine(
-        anyCaseOf([
+    patterns: [
+      {
+        match: anyCaseOf([
           'etcd cluster is unavailable or misconfigured',
           'cluster may be unhealthy: failed to list',
           'couldn\'t parse external etcd version ""',
@@ -155,8 +138,10 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
           /\[-\]etcd(?:-readiness)? failed/,
           /dial tcp \S{1,120}: (?:connect|getsockopt): c[a-z ]{0,12}\W{0,3}$/,
         ]),
-      ),
+        certainty: 'proved',
+      },
     ],
+    ruledOutBy: [clusterIsHealthy],
     isVague: true,
     candidates: ['member-down', ...HANDSHAKE_CAUSES, 'peer-unreachable', 'silent-port', 'proxy-without-http2'],
     rareCauses: CERTIFICATE_CAUSES,
@@ -170,10 +155,12 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     id: 'gateway-unavailable',
     example: '503 Service Unavailable',
     meaning: t`The port answers, but requests over HTTP get no result.`,
-    lineRules: [
-      statesInLine(
-        /\bService Unavailable\b|returned error: 503|^\{"code": ?14,|list of machines from \S{1,260}: TimeoutError/,
-      ),
+    patterns: [
+      {
+        match:
+          /\bService Unavailable\b|returned error: 503|^\{"code": ?14,|list of machines from \S{1,260}: TimeoutError/,
+        certainty: 'proved',
+      },
     ],
     candidates: ['server-without-client-auth', 'member-down', 'silent-port', 'proxy-without-http2'],
     rareCauses: ['proxy-in-environment', 'peer-unreachable', 'slow-disk', 'majority-lost'],
@@ -183,8 +170,11 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     id: 'path-not-found',
     example: '404 page not found',
     meaning: t`The port answers, but does not serve the requested path.`,
-    lineRules: [
-      statesInLine(/404 page not found|wrong status, code: 404|ERROR 404: Not Found|Etcd3Exception: Not Found/),
+    patterns: [
+      {
+        match: /404 page not found|wrong status, code: 404|ERROR 404: Not Found|Etcd3Exception: Not Found/,
+        certainty: 'proved',
+      },
     ],
     candidates: ['etcdctl-api-version', 'client-dials-peer-port', 'listens-elsewhere'],
     rareCauses: ['request-wrong'],
@@ -194,9 +184,9 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     id: 'client-files-unusable',
     example: 'curl: (58) unable to set private key file: …',
     meaning: t`The client cannot use its own certificate or key, so it did not connect to the server.`,
-    lineRules: [
-      statesInLine(
-        anyCaseOf([
+    patterns: [
+      {
+        match: anyCaseOf([
           /curl: \(58\)(?!.{0,20}SSL peer)/,
           /unable to set (?:private key file|.{0,40}client certificate)/,
           /(?:could not|unable to|failed to) load (?:PEM )?client (?:cert|key)/,
@@ -211,7 +201,8 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
           'Invalid cert chain file',
           'Failed to create security handshaker',
         ]),
-      ),
+        certainty: 'proved',
+      },
     ],
     candidates: [
       'key-mismatch',
@@ -231,6 +222,7 @@ export const CLIENT_SYMPTOMS: readonly Symptom[] = [
     id: 'closed-after-handshake',
     example: t`the handshake succeeds, then the connection is closed`,
     meaning: t`The server closed the connection after the handshake, without an alert: etcd does so after its own checks.`,
+    checks: [checkDials],
     // The first three are etcd's own checks; for the others the alert may have been lost.
     candidates: [
       'certificate-revoked',

@@ -2,13 +2,14 @@
 
 import { t } from '../../base/language.ts';
 import { anyOf } from '../any-of.ts';
-import { START_TIMEOUT } from '../causes/end.ts';
-import { states, statesInLine } from '../causes/family.ts';
-import { NETWORK } from '../causes/network.ts';
+import { type CauseId, CONNECTION_CAUSE_IDS } from '../causes/ids.ts';
+import { START_TIMEOUT } from '../causes/start/shared.ts';
+import type { Symptom } from '../causes/types.ts';
+import { clusterIsHealthy } from '../checks/contradictions.ts';
+import { checkDials, detectMissingQuorum } from '../checks/dials.ts';
 import type { LogLine } from '../evidence.ts';
 import { isBriefDelay } from '../log/recovered.ts';
 import { hasTlsError, ifText } from '../log/whole-text.ts';
-import type { Symptom } from '../types.ts';
 import { CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
 
 /** More elections of one member than its start and one without a winner. */
@@ -25,14 +26,13 @@ function isOver(line: LogLine, lines: readonly LogLine[]): boolean {
 }
 
 /** Whatever keeps members from each other: without a quorum nothing works. */
-const BETWEEN_MEMBERS = [
+const BETWEEN_MEMBERS: readonly CauseId[] = [
   ...CERTIFICATE_CAUSES,
-  ...NETWORK.map(({ id }) => id),
+  ...CONNECTION_CAUSE_IDS,
   'peer-http-https-mix',
   'majority-lost',
   'cluster-id-mismatch',
   'advertised-client-url-wrong',
-  'slow-disk',
   'slow-disk',
   'quota-exceeded',
 ];
@@ -44,13 +44,18 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     id: 'publish-timeout',
     example: 'failed to publish local member to cluster through raft … request timed out',
     meaning: t`The member cannot join the others: the cluster has no quorum, or this member does not reach it.`,
-    lineRules: [
-      states(
-        /failed to publish local member|publish error: |failed to publish .{0,200}request timed out|publish (?:request )?timed out/,
-        { blames: 'printer' },
-      ),
-      statesInLine(START_TIMEOUT, { blames: 'printer', when: ifText(hasTlsError) }),
+    patterns: [
+      {
+        match:
+          /failed to publish local member|publish error: |failed to publish .{0,200}request timed out|publish (?:request )?timed out/,
+        on: 'text',
+        certainty: 'proved',
+        blames: 'printer',
+      },
+      { match: START_TIMEOUT, certainty: 'proved', blames: 'printer', when: ifText(hasTlsError) },
     ],
+    checks: [checkDials],
+    ruledOutBy: [clusterIsHealthy],
     candidates: [
       'peer-unreachable',
       'member-down',
@@ -69,26 +74,32 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     id: 'no-quorum',
     example: 'etcdserver: no leader',
     meaning: t`The cluster has no leader: fewer than half of the members can reach each other.`,
-    lineRules: [
-      states([
-        'etcdserver: no leader',
-        'etcdserver: request timed out',
-        'raft: no leader',
-        'RAFT NO LEADER',
-        'has no leader',
-        /lost (?:the )?leader/,
-        /serving \/health false; (?:no leader|QGET|Range)/,
-        /\/health error(?! due to)/,
-        'Health check error',
-        'Health request error',
-        /etcdserver: (?:leader changed|not leader)/,
-        /trying to \w+ member.{0,40}context deadline/,
-        'got unhealthy result',
-        'stepped down to follower since quorum is not active',
-      ]),
+    patterns: [
+      {
+        match: anyOf([
+          'etcdserver: no leader',
+          'etcdserver: request timed out',
+          'raft: no leader',
+          'RAFT NO LEADER',
+          'has no leader',
+          /lost (?:the )?leader/,
+          /serving \/health false; (?:no leader|QGET|Range)/,
+          /\/health error(?! due to)/,
+          'Health check error',
+          'Health request error',
+          /etcdserver: (?:leader changed|not leader)/,
+          /trying to \w+ member.{0,40}context deadline/,
+          'got unhealthy result',
+          'stepped down to follower since quorum is not active',
+        ]),
+        on: 'text',
+        certainty: 'proved',
+      },
       // Every start begins with an election; a won one is over.
-      { match: ELECTION, on: 'message', when: (line, _match, lines) => !isOver(line, lines) },
+      { match: ELECTION, on: 'message', certainty: 'proved', when: (line, _match, lines) => !isOver(line, lines) },
     ],
+    checks: [detectMissingQuorum],
+    ruledOutBy: [clusterIsHealthy],
     candidates: ['member-down', 'peer-unreachable', 'slow-disk', 'peer-san-missing', 'wrong-ca', 'cluster-id-mismatch'],
     rareCauses: BETWEEN_MEMBERS,
     decide: [t`Check which members are running, and what the log of each reports about its peers.`],
@@ -97,24 +108,29 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     id: 'peer-inactive',
     example: 'peer became inactive (message send to peer failed)',
     meaning: t`The connection to another member was lost.`,
-    lineRules: [
-      states([
-        /^prober detected unhealthy status$/,
-        'could not connect: <nil>',
-        /failed to (?:read|decode|process|unmarshal) [Rr]aft message/,
-        /^failed to (?:reach the peer ?URL\b|get version$|get cluster response$)/,
-        // Up to 3.4, without a known reason behind them.
-        /could not get cluster response from|cannot get the version of member|health check for peer \S{1,40} could not connect/,
-        'peer became inactive',
-        'became inactive (message send to peer failed)',
-        /the connection to peer \S{1,40} is unhealthy/,
-        /lost (?:the )?TCP streaming connection/,
-        'lost remote peer',
-        'session expired; possible network partition',
-        'deactivated endpoint',
-        'failed to activate endpoint',
-      ]),
+    patterns: [
+      {
+        match: anyOf([
+          /^prober detected unhealthy status$/,
+          'could not connect: <nil>',
+          /failed to (?:read|decode|process|unmarshal) [Rr]aft message/,
+          /^failed to (?:reach the peer ?URL\b|get version$|get cluster response$)/,
+          // Up to 3.4, without a known reason behind them.
+          /could not get cluster response from|cannot get the version of member|health check for peer \S{1,40} could not connect/,
+          'peer became inactive',
+          'became inactive (message send to peer failed)',
+          /the connection to peer \S{1,40} is unhealthy/,
+          /lost (?:the )?TCP streaming connection/,
+          'lost remote peer',
+          'session expired; possible network partition',
+          'deactivated endpoint',
+          'failed to activate endpoint',
+        ]),
+        on: 'text',
+        certainty: 'proved',
+      },
     ],
+    ruledOutBy: [clusterIsHealthy],
     candidates: ['member-down', 'host-restarted', 'peer-unreachable', 'slow-disk', 'certificate-expired', 'wrong-ca'],
     rareCauses: BETWEEN_MEMBERS,
     decide: [OTHER_LOGS, t`Check whether that other member is running.`],
@@ -123,7 +139,7 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     id: 'write-failed',
     example: 'failed to save Raft state and entries',
     meaning: t`etcd could not write to its data directory; the error in the same line has the reason.`,
-    lineRules: [
+    patterns: [
       {
         match: anyOf([
           /failed to (?:fsync|preallocate|truncate|seek|save (?:hard state|Raft|state and entries|snapshot|incoming database)|commit tx|begin tx|rollback tx|delete a key|rename|sync Raft snapshot|create (?:WAL|snapshot|a temporary WAL)|raft save state|close (?:WAL|database|tmp database)|defragment|purge|write a snap|allocate space|open the parent|flock an initial)/,
@@ -132,10 +148,12 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
           /(?:create wal|save snapshot|create snapshot directory|unexpected create snapshot|raft close storage) error/,
         ]),
         on: 'message',
+        certainty: 'proved',
         program: ['etcd'],
         blames: 'printer',
       },
     ],
+    ruledOutBy: [clusterIsHealthy],
     candidates: ['disk-full', 'disk-error', 'data-dir-not-writable', 'database-damaged'],
     decide: [
       t`Read the text after "error" in the same line.`,
@@ -146,9 +164,9 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     id: 'requests-slow',
     example: 'apply request took too long',
     meaning: t`Requests took too long: the disk, the processor or the network is slow, or clients request too much.`,
-    lineRules: [
-      states(
-        [
+    patterns: [
+      {
+        match: anyOf([
           'disconnected from etcd',
           'took too long',
           /taking (?:too long|more than)/,
@@ -160,9 +178,11 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
           /snapshot .{0,60}failed to be sent out/,
           /rate limit(?:er error)? on stream/,
           'receive from snapshot stream',
-        ],
-        { when: (line, _match, lines) => !isBriefDelay(line, lines) },
-      ),
+        ]),
+        on: 'text',
+        certainty: 'proved',
+        when: (line, _match, lines) => !isBriefDelay(line, lines),
+      },
     ],
     isVague: true,
     candidates: ['slow-disk', 'peer-unreachable'],
@@ -175,9 +195,9 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
     id: 'deadline-exceeded',
     example: 'Error: context deadline exceeded',
     meaning: t`No answer came in time. etcdctl prints this for a dozen different faults.`,
-    lineRules: [
-      statesInLine(
-        [
+    patterns: [
+      {
+        match: anyOf([
           'context deadline exceeded',
           'i/o timeout',
           /dial tcp\b.{0,120}: operation was canceled/,
@@ -202,10 +222,12 @@ export const CLUSTER_SYMPTOMS: readonly Symptom[] = [
           /cluster-health[^"]{0,200}".{0,300}non-zero return code/,
           /Cluster not responding!/,
           'given peers are not reachable',
-        ],
-        { when: ({ side, raw }) => side !== 'acceptor' && !/static Pod hash/.test(raw) },
-      ),
+        ]),
+        certainty: 'proved',
+        when: ({ side, raw }) => side !== 'acceptor' && !/static Pod hash/.test(raw),
+      },
     ],
+    ruledOutBy: [clusterIsHealthy],
     isVague: true,
     candidates: ['member-down', 'peer-unreachable', ...HANDSHAKE_CAUSES, 'proxy-in-environment', 'slow-disk'],
     rareCauses: [...CERTIFICATE_CAUSES, 'silent-port', 'majority-lost'],

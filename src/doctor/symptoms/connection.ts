@@ -2,11 +2,12 @@
 
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
-import { DATE_WITHOUT_TIMES } from '../causes/dates.ts';
-import { states, statesInLine } from '../causes/family.ts';
+import { DATE_WITHOUT_TIMES } from '../causes/dates/shared.ts';
+import type { Symptom } from '../causes/types.ts';
+import { certificateIsValid, chainIsVerified, clusterIsHealthy, portIsOpen } from '../checks/contradictions.ts';
+import { checkDials } from '../checks/dials.ts';
+import { isFromGateway } from '../checks/refused-usage.ts';
 import type { LogLine } from '../evidence.ts';
-import type { Symptom } from '../types.ts';
-import { isFromGateway } from './client.ts';
 import { ACCEPTOR_LOG, CERTIFICATE_CAUSES, DIAL } from './shared.ts';
 
 /** Browsers, Java and others send alert 46 where Go sends 42. */
@@ -22,9 +23,14 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'remote-bad-certificate',
     example: 'rejected connection … remote error: tls: bad certificate',
     meaning: t`A client of this member refused its certificate. Only the client knows the reason.`,
-    lineRules: [
-      states(BAD, { when: (line) => accepted(line) && !betweenPeers(line) }),
-      states(/local error: tls: bad record MAC/, { when: (line) => !betweenPeers(line) }),
+    patterns: [
+      { match: BAD, on: 'text', certainty: 'proved', when: (line) => accepted(line) && !betweenPeers(line) },
+      {
+        match: /local error: tls: bad record MAC/,
+        on: 'text',
+        certainty: 'proved',
+        when: (line) => !betweenPeers(line),
+      },
     ],
     // etcd’s peers, its gateway and its clients share this line in old releases.
     candidates: [
@@ -46,7 +52,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'peer-refused-here',
     example: 'rejected connection on peer endpoint … remote error: tls: bad certificate',
     meaning: t`Another member dialled this one on the peer port and refused its certificate. Only that other member knows the reason.`,
-    lineRules: [states(BAD, { when: (line) => accepted(line) && betweenPeers(line) })],
+    patterns: [{ match: BAD, on: 'text', certainty: 'proved', when: (line) => accepted(line) && betweenPeers(line) }],
     candidates: ['peer-san-missing', 'wrong-ca', 'ca-same-name-other-key', 'certificate-expired'],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
@@ -57,7 +63,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'peer-refused-there',
     example: 'prober detected unhealthy status … remote error: tls: bad certificate',
     meaning: t`The dialled member refused the certificate of the member that printed this. Only the log of the dialled member has the reason.`,
-    lineRules: [states(BAD, { when: (line) => !accepted(line) && betweenPeers(line) })],
+    patterns: [{ match: BAD, on: 'text', certainty: 'proved', when: (line) => !accepted(line) && betweenPeers(line) }],
     candidates: ['wrong-ca', 'peer-without-client-auth', 'certificate-expired', 'ca-same-name-other-key'],
     rareCauses: [...CERTIFICATE_CAUSES, 'name-leads-elsewhere'],
     decide: [ACCEPTOR_LOG],
@@ -66,15 +72,25 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'client-certificate-refused',
     example: 'remote error: tls: bad certificate',
     meaning: t`The server refused the client’s certificate, or the client presented none.`,
-    lineRules: [
-      states(BAD, {
+    patterns: [
+      {
+        match: BAD,
+        on: 'text',
+        certainty: 'proved',
         when: (line, _match, lines) => !accepted(line) && !betweenPeers(line) && !isFromGateway(line, lines),
-      }),
-      states(/remote error: tls: (?:unsupported certificate|access denied|handshake failure|unrecognized name)/),
-      statesInLine(
-        /alert (?:bad certificate|unsupported certificate|certificate unknown|access denied|handshake failure)|ALERT_(?:BAD_CERTIFICATE|HANDSHAKE_FAILURE|CERTIFICATE_UNKNOWN)|"SSL fatal error"/i,
-      ),
+      },
+      {
+        match: /remote error: tls: (?:unsupported certificate|access denied|handshake failure|unrecognized name)/,
+        on: 'text',
+        certainty: 'proved',
+      },
+      {
+        match:
+          /alert (?:bad certificate|unsupported certificate|certificate unknown|access denied|handshake failure)|ALERT_(?:BAD_CERTIFICATE|HANDSHAKE_FAILURE|CERTIFICATE_UNKNOWN)|"SSL fatal error"/i,
+        certainty: 'proved',
+      },
     ],
+    checks: [checkDials],
     candidates: [
       'client-without-certificate',
       'wrong-ca',
@@ -93,7 +109,9 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'unknown-ca-alert',
     example: 'remote error: tls: unknown certificate authority',
     meaning: t`The other end does not trust the CA of the presented certificate; its log has more.`,
-    lineRules: [states(/remote error: tls: unknown certificate authority/)],
+    patterns: [{ match: /remote error: tls: unknown certificate authority/, on: 'text', certainty: 'proved' }],
+    checks: [checkDials],
+    ruledOutBy: [chainIsVerified],
     candidates: ['wrong-ca', 'ca-same-name-other-key', 'intermediate-missing', 'ca-file-empty', 'client-without-ca'],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
@@ -105,11 +123,13 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'dates-alert',
     example: 'remote error: tls: expired certificate',
     meaning: t`The other end refused a certificate by its dates: expired, or not yet valid by that end’s clock.`,
-    lineRules: [
-      states(/remote error: tls: expired certificate/),
-      statesInLine(/curl: \(60\) SSL certificate verification failed\b|validity check failed/),
-      states(DATE_WITHOUT_TIMES, { blames: 'other' }),
+    patterns: [
+      { match: /remote error: tls: expired certificate/, on: 'text', certainty: 'proved' },
+      { match: /curl: \(60\) SSL certificate verification failed\b|validity check failed/, certainty: 'proved' },
+      { match: DATE_WITHOUT_TIMES, on: 'text', certainty: 'proved', blames: 'other' },
     ],
+    checks: [checkDials],
+    ruledOutBy: [certificateIsValid],
     candidates: ['certificate-expired', 'certificate-not-yet-valid', 'clock-wrong', 'ca-expired'],
     decide: [
       t`Run "openssl x509 -noout -dates -in" with the presented certificate and the CAs above it, and "date -u" on both hosts.`,
@@ -120,7 +140,10 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'internal-error-alert',
     example: 'remote error: tls: internal error',
     meaning: t`The server could not load its own certificate for this connection; its log names the file.`,
-    lineRules: [statesInLine(/remote error: tls: internal error|alert internal error|ALERT_INTERNAL_ERROR/i)],
+    patterns: [
+      { match: /remote error: tls: internal error|alert internal error|ALERT_INTERNAL_ERROR/i, certainty: 'proved' },
+    ],
+    checks: [checkDials],
     candidates: ['file-missing', 'key-mismatch', 'file-unreadable', 'certificate-not-pem'],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [ACCEPTOR_LOG],
@@ -129,12 +152,15 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'peer-eof',
     example: 'prober detected unhealthy status … EOF',
     meaning: t`The dialled member closed the connection without a message. etcd does that when names or the revocation list do not allow a certificate.`,
-    lineRules: [
+    patterns: [
       {
         match: /(?:^|: )(?:EOF|unexpected EOF)$|connection reset by peer/,
+        on: 'error',
+        certainty: 'proved',
         when: (line) => line.side !== 'acceptor' && betweenPeers(line),
       },
     ],
+    ruledOutBy: [clusterIsHealthy],
     candidates: ['peer-source-not-in-san', 'peer-http-https-mix', 'certificate-revoked', 'client-name-not-allowed'],
     rareCauses: [...CERTIFICATE_CAUSES, 'member-down', 'peer-dials-client-port', 'cluster-id-mismatch'],
     decide: [ACCEPTOR_LOG],
@@ -143,11 +169,15 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'connection-refused',
     example: 'dial tcp …: connect: connection refused',
     meaning: t`The host is reachable, but no program listens at the dialled address and port.`,
-    lineRules: [
-      statesInLine(/connection refused|ECONNREFUSED|Failed to connect to .{1,80} port|actively refused it/i, {
+    patterns: [
+      {
+        match: /connection refused|ECONNREFUSED|Failed to connect to .{1,80} port|actively refused it/i,
+        certainty: 'proved',
         blames: 'other',
-      }),
+      },
     ],
+    checks: [checkDials],
+    ruledOutBy: [portIsOpen, clusterIsHealthy],
     candidates: ['member-down', 'listens-elsewhere', 'service-restarts'],
     rareCauses: ['advertised-client-url-wrong', 'request-wrong'],
     decide: [
@@ -159,14 +189,16 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'handshake-cut',
     example: 'authentication handshake failed: EOF',
     meaning: t`The other end closed the connection in the middle of the TLS handshake, without an alert.`,
-    lineRules: [
-      statesInLine(
-        /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|curl: \(35\) (?!.{0,200}alert).{0,120}(?:SYSCALL|reset|unexpected eof|EOF)|unexpected.eof.while.reading|peer closed connection in SSL handshake|closed while performing TLS negotiation|Handshake read failed|tls handshake eof|(?:GnuTLS|handshake\(\) failed): The TLS connection was non-properly|SSL_ERROR_SYSCALL|ECONNRESET|Client network socket disconnected/i,
-        {
-          when: (line, _match, lines) => line.side !== 'acceptor' && !betweenPeers(line) && !isFromGateway(line, lines),
-        },
-      ),
+    patterns: [
+      {
+        match:
+          /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|curl: \(35\) (?!.{0,200}alert).{0,120}(?:SYSCALL|reset|unexpected eof|EOF)|unexpected.eof.while.reading|peer closed connection in SSL handshake|closed while performing TLS negotiation|Handshake read failed|tls handshake eof|(?:GnuTLS|handshake\(\) failed): The TLS connection was non-properly|SSL_ERROR_SYSCALL|ECONNRESET|Client network socket disconnected/i,
+        certainty: 'proved',
+        when: (line, _match, lines) => line.side !== 'acceptor' && !betweenPeers(line) && !isFromGateway(line, lines),
+      },
     ],
+    checks: [checkDials],
+    ruledOutBy: [clusterIsHealthy],
     candidates: [
       'tls-to-http-port',
       'tls-off-despite-files',
@@ -185,9 +217,9 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'connection-closed',
     example: 'error reading server preface: EOF',
     meaning: t`The other end closed the connection without a reason.`,
-    lineRules: [
-      statesInLine(
-        anyCaseOf([
+    patterns: [
+      {
+        match: anyCaseOf([
           'error reading server preface: ',
           /\bconnection closed\b/,
           'broken pipe',
@@ -212,13 +244,17 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
           'did not complete the HTTP/2 handshake',
           /http2: (?:client connection lost|server sent GOAWAY)/,
         ]),
-        { when: (line) => line.side !== 'acceptor' && !betweenPeers(line) && !/remote error: tls/.test(line.raw) },
-      ),
+        certainty: 'proved',
+        when: (line) => line.side !== 'acceptor' && !betweenPeers(line) && !/remote error: tls/.test(line.raw),
+      },
       {
         match: /(?:^|: )(?:unexpected )?EOF$/,
+        on: 'error',
+        certainty: 'proved',
         when: (line) => line.side !== 'acceptor' && !betweenPeers(line) && !/handshake failed/.test(line.raw),
       },
     ],
+    ruledOutBy: [clusterIsHealthy],
     candidates: [
       'http-to-tls-port',
       'client-without-certificate',

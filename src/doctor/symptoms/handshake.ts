@@ -2,12 +2,11 @@
 
 import { t } from '../../base/language.ts';
 import { anyCaseOf } from '../any-of.ts';
-import { states, statesInLine } from '../causes/family.ts';
-import { isOfMember, UNKNOWN_AUTHORITY } from '../causes/trust.ts';
+import { isOfMember, UNKNOWN_AUTHORITY } from '../causes/trust/shared.ts';
+import type { Symptom } from '../causes/types.ts';
+import { CERTIFICATE_REQUIRED, mayWithholdCertificate } from '../checks/client-tls.ts';
+import { isRefusedGateway } from '../checks/refused-usage.ts';
 import { ifText } from '../log/whole-text.ts';
-import { CERTIFICATE_REQUIRED, mayWithholdCertificate } from '../rules/client-tls-settings.ts';
-import { isRefusedGateway } from '../rules/refused-usage.ts';
-import type { Symptom } from '../types.ts';
 import { ACCEPTOR_LOG, CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
 
 export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
@@ -15,10 +14,10 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
     id: 'unknown-authority',
     example: 'x509: certificate signed by unknown authority',
     meaning: t`The client cannot link the server’s certificate to a CA that it trusts.`,
-    lineRules: [
-      { match: UNKNOWN_AUTHORITY, when: (line) => !isOfMember(line) },
-      statesInLine(
-        anyCaseOf([
+    patterns: [
+      { match: UNKNOWN_AUTHORITY, on: 'error', certainty: 'proved', when: (line) => !isOfMember(line) },
+      {
+        match: anyCaseOf([
           /unable.to.get.(?:local.issuer.cert|issuer.cert.locally)/,
           /unable.to.verify.(?:the first certificate|leaf)/,
           'PKIX path building failed',
@@ -39,7 +38,8 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
           /self.signed.cert(?:ificate)?.in.(?:cert|chain)/,
           /verify error:num=(?:19|20|21):/,
         ]),
-      ),
+        certainty: 'proved',
+      },
     ],
     candidates: ['wrong-ca', 'client-without-ca', 'intermediate-missing'],
     rareCauses: ['ca-same-name-other-key', 'client-dials-peer-port'],
@@ -49,8 +49,14 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
     id: 'gateway-untrusted',
     example: 'rejected connection from "127.0.0.1:…" … x509: certificate signed by unknown authority',
     meaning: t`etcd’s JSON gateway presents the server certificate to etcd itself, which cannot link it to a trusted CA.`,
-    lineRules: [
-      { match: UNKNOWN_AUTHORITY, blames: 'printer', when: (line, _match, lines) => isRefusedGateway(line, lines) },
+    patterns: [
+      {
+        match: UNKNOWN_AUTHORITY,
+        on: 'error',
+        certainty: 'proved',
+        blames: 'printer',
+        when: (line, _match, lines) => isRefusedGateway(line, lines),
+      },
     ],
     candidates: ['wrong-ca', 'intermediate-missing', 'ca-file-empty'],
     decide: [
@@ -61,7 +67,7 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
     id: 'certificate-required',
     example: 'Received fatal alert: certificate_required',
     meaning: t`The client sent no certificate. It has none, or withholds one that is not from a CA that etcd asks for.`,
-    lineRules: [states(CERTIFICATE_REQUIRED, { when: ifText(mayWithholdCertificate) })],
+    patterns: [{ match: CERTIFICATE_REQUIRED, on: 'text', certainty: 'proved', when: ifText(mayWithholdCertificate) }],
     candidates: ['client-without-certificate', 'wrong-ca'],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [DIAL],
@@ -70,7 +76,7 @@ export const HANDSHAKE_SYMPTOMS: readonly Symptom[] = [
     id: 'handshake-failed',
     example: 'Layer6 invalid response, info: "SSL handshake failure"',
     meaning: t`The TLS handshake failed, and the client does not say why.`,
-    lineRules: [statesInLine(/\bSSL handshake failure/)],
+    patterns: [{ match: /\bSSL handshake failure/, certainty: 'proved' }],
     candidates: [
       'wrong-ca',
       ...HANDSHAKE_CAUSES.filter((id) => id !== 'wrong-ca' && id !== 'http-to-tls-port'),

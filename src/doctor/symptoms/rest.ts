@@ -1,7 +1,8 @@
 /** Errors that no rule knows, classified by their prefix: Go’s TLS, certificates, etcd’s own data. */
+
 import { t } from '../../base/language.ts';
+import type { Symptom } from '../causes/types.ts';
 import type { LogLine } from '../evidence.ts';
-import type { Symptom } from '../types.ts';
 
 /** Packages that read etcd’s own data, from zap's caller or capnslog’s package name. */
 const OF_DATA = /^(?:\S*\/)?(?:raft|mvcc|wal|snap|membership|lease|backend|schema|storage|store|alarm|auth)\b/;
@@ -12,10 +13,11 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
     id: 'etcd-crashed',
     example: 'panic: …',
     meaning: t`etcd stopped because of an impossible state: its data contradicts itself, or this release has a bug.`,
-    lineRules: [
+    patterns: [
       {
         match: /./,
         on: 'message',
+        certainty: 'proved',
         program: ['etcd'],
         blames: 'printer',
         when: (line) => line.level === 'fatal' && onData(line),
@@ -23,6 +25,7 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
       {
         match: /^(?:panic|fatal error): /,
         on: 'message',
+        certainty: 'proved',
         blames: 'printer',
         // Any Go program may panic: the stack frames show which one did.
         when: ({ program }, _match, lines) =>
@@ -42,7 +45,7 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
     example: 'tls: unexpected message',
     meaning: t`The two ends do not agree about a detail of the TLS handshake, or a device between them changes it.`,
     // "tls: verify: true" is a setting.
-    lineRules: [{ match: /^(?:(?:local|remote) error: )?tls: (?![\w-]+(?::|$))\w/ }],
+    patterns: [{ match: /^(?:(?:local|remote) error: )?tls: (?![\w-]+(?::|$))\w/, on: 'error', certainty: 'proved' }],
     isVague: true,
     candidates: ['proxy-without-http2', 'no-common-version', 'tls-to-http-port'],
     decide: [
@@ -54,7 +57,9 @@ export const GENERAL_SYMPTOMS: readonly Symptom[] = [
     id: 'certificate-unusable',
     example: 'x509: …',
     meaning: t`Go refuses a certificate or key for the reason in the line.`,
-    lineRules: [{ match: /^x509: (?!certificate specifies an incompatible key usage)\w/ }],
+    patterns: [
+      { match: /^x509: (?!certificate specifies an incompatible key usage)\w/, on: 'error', certainty: 'proved' },
+    ],
     isVague: true,
     candidates: ['certificate-not-pem', 'weak-signature', 'key-not-parsable', 'wrong-ca'],
     decide: [t`Run "openssl x509 -noout -text -in" with the certificate: it shows the details.`],

@@ -1,17 +1,13 @@
 /** What several symptoms share. */
 
 import { t } from '../../base/language.ts';
-import { DATES } from '../causes/dates.ts';
-import { FILE } from '../causes/file.ts';
-import { NAME, USAGE } from '../causes/name.ts';
-import { PEM } from '../causes/pem.ts';
-import { TRUST } from '../causes/trust.ts';
+import { type CauseId, CERTIFICATE_CAUSE_IDS } from '../causes/ids.ts';
 
 export const ACCEPTOR_LOG = t`Check the log of the dialled member at the same second: the reason is next to "rejected connection".`;
 export const DIAL = t`Try it step by step with the client’s own files: etcd-wizard doctor asks for them.`;
 
 /** What a client that gives no reason may have met in the handshake, most common first. */
-export const HANDSHAKE_CAUSES: readonly string[] = [
+export const HANDSHAKE_CAUSES: readonly CauseId[] = [
   'client-without-certificate',
   'wrong-ca',
   'server-san-missing',
@@ -26,8 +22,8 @@ export const HANDSHAKE_CAUSES: readonly string[] = [
 ];
 
 /** Once one of these is found, it explains any refused or closed connection. */
-export const CERTIFICATE_CAUSES: readonly string[] = [
-  ...[NAME, TRUST, DATES, USAGE, FILE, PEM].flat().map(({ id }) => id),
+export const CERTIFICATE_CAUSES: readonly CauseId[] = [
+  ...CERTIFICATE_CAUSE_IDS,
   'client-name-not-allowed',
   'certificate-revoked',
 ];

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { CLIENTS, readClientConfigs, readClientText } from '../../../src/doctor/client/read/index.ts';
+import { CLIENTS } from '../../../src/doctor/client/read/clients.ts';
+import { readClientConfigs, readClientText } from '../../../src/doctor/client/read/index.ts';
 import type { ClientChange, ClientConfig } from '../../../src/doctor/client/types.ts';
 import type { Edit } from '../../../src/doctor/types.ts';
 import { applyEdits } from './apply-edits.ts';

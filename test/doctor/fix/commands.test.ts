@@ -1,11 +1,11 @@
 /** The commands of a finding contain the known values of a manually created cluster. */
 import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
+import { getStepText } from '../../../src/doctor/causes/types.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
 import { TRY_MANAGER } from '../../../src/doctor/evidence.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
 import { describePlaceholders, isComplete } from '../../../src/doctor/report/placeholders.ts';
-import { getStepText } from '../../../src/doctor/types.ts';
 import { broken, down } from '../rules/break.ts';
 import { healthy } from '../rules/cluster.ts';
 
@@ -132,7 +132,7 @@ describe('commands of a finding', () => {
 
   it('have no quotation marks around placeholders, because values bring their own', () => {
     const quoted = CATALOGUE.causes
-      .flatMap(({ fix }) => (fix.commands ?? []).map(getStepText).filter((text) => typeof text === 'string'))
+      .flatMap(({ commands = [] }) => commands.map(getStepText).filter((text) => typeof text === 'string'))
       .flatMap((command) => command.match(/'[^']*'|"[^"]*"/g) ?? []);
     expect(quoted.filter((text) => /\{\w+\}|\bFILE\b|ADDRESS|TARGET/.test(text))).toEqual([]);
     expect(quoted).not.toEqual([]);

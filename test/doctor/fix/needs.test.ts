@@ -2,11 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
+import { pickRemedy } from '../../../src/doctor/engine/patterns.ts';
 import type { Evidence, ManagerKind, MemberEvidence } from '../../../src/doctor/evidence.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import { judgeSituation } from '../../../src/doctor/fix/needs.ts';
 import { selectFix } from '../../../src/doctor/fix/select.ts';
-import { takeSteps } from '../../../src/doctor/types.ts';
 import { broken, down } from '../rules/break.ts';
 
 const MANAGERS: readonly (ManagerKind | undefined)[] = [
@@ -21,7 +21,7 @@ const MANAGERS: readonly (ManagerKind | undefined)[] = [
   'rke',
 ];
 
-const FAULT = [{ id: 'x', certainty: 'proved' as const, hosts: ['pi3'], evidence: [] }];
+const FAULT = [{ id: 'member-down' as const, certainty: 'proved' as const, hosts: ['pi3'], evidence: [] }];
 
 /** Takes a member out, or moves its data away. */
 const REMOVAL = new RegExp(
@@ -103,7 +103,7 @@ describe.each(Object.entries(CLUSTERS))('%s', (_title, { make, forbidden }) => {
   it.each(CATALOGUE.causes.map((cause) => ({ id: cause.id, cause })))('$id', async ({ cause }) => {
     const evidence = await make();
     // Some messages bring steps of their own.
-    const observed = [undefined, ...(cause.lineRules ?? []).flatMap((rule) => takeSteps(rule).steps ?? [])];
+    const observed = [undefined, ...(cause.patterns ?? []).flatMap((rule) => pickRemedy(rule).remedy ?? [])];
     for (const [manager, isSaidLost, steps] of MANAGERS.flatMap((each) =>
       [false, true].flatMap((isLost) => observed.map((own) => [each, isLost, own] as const)),
     )) {

@@ -1,10 +1,10 @@
 /** The catalogue's commands for what starts etcd on a host. */
 import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
+import { getStepText } from '../../../src/doctor/causes/types.ts';
 import type { MemberEvidence } from '../../../src/doctor/evidence.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import { describeService } from '../../../src/doctor/fix/service.ts';
-import { getStepText } from '../../../src/doctor/types.ts';
 
 type Place = Pick<MemberEvidence, 'manager' | 'container'>;
 
@@ -72,7 +72,7 @@ describe('commands of a service', () => {
 
   it('exist for OpenRC wherever they exist for systemd, but for what only systemd has', () => {
     const [systemd, openrc] = (['systemd', 'openrc'] as const).map((kind) => describeService({ manager: { kind } }));
-    const commands = CATALOGUE.causes.flatMap(({ fix }) => (fix.commands ?? []).map(getStepText));
+    const commands = CATALOGUE.causes.flatMap(({ commands = [] }) => commands.map(getStepText));
     const missing = commands.flatMap((command) => {
       if (typeof command === 'string' || systemd === undefined || openrc === undefined) return [];
       return command(openrc) === '' ? [command(systemd)] : [];

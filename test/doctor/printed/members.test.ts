@@ -53,7 +53,12 @@ describe('the members of a pasted text', () => {
 
 describe('the host that a text means', () => {
   const evidence = { ...EMPTY_EVIDENCE, members: [member('a', { clientUrl: 'https://127.0.0.1:179' }), B] };
-  const blame = (...hosts: string[]) => ({ id: 'a', certainty: 'likely' as const, hosts, evidence: [] });
+  const blame = (...hosts: string[]) => ({
+    id: 'wrong-ca' as const,
+    certainty: 'likely' as const,
+    hosts,
+    evidence: [],
+  });
 
   it.each([
     [[], ''],

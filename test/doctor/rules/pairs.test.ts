@@ -5,9 +5,10 @@
  */
 import { expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
+import { getStepText } from '../../../src/doctor/causes/types.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
-import { type Finding, getStepText } from '../../../src/doctor/types.ts';
+import type { Finding } from '../../../src/doctor/types.ts';
 import { broken } from './break.ts';
 import { CERTIFICATES, FILES, type Pair } from './pairs-files.ts';
 import { ANSWERS, HOSTS, MEMBERSHIP, NAMES, ONLY_DOWN, SETTINGS, UNITS } from './pairs-members.ts';
@@ -24,7 +25,7 @@ async function listCauses([, , change, shape]: Pair): Promise<Finding[]> {
 
 /** Without the commands that its cause always has, and the closed ports of a member that has stopped. */
 function writeFinding({ id, certainty, hosts, evidence, fix }: Finding): string[] {
-  const usual = CATALOGUE.causes.find((each) => each.id === id)?.fix.commands?.map(getStepText) ?? [];
+  const usual = CATALOGUE.causes.find((each) => each.id === id)?.commands?.map(getStepText) ?? [];
   return [
     `${certainty} ${id}: ${hosts.map((host) => host || 'the client').join(', ')}`,
     ...evidence

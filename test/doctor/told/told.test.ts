@@ -1,11 +1,12 @@
 /** What users write around a log, as facts. The sentences are as people write them in forums, with other names. */
 import { describe, expect, it } from 'vitest';
-import type { Told } from '../../../src/doctor/context/types.ts';
+import type { UserStatement } from '../../../src/doctor/context/types.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import { answer, rejected, show, zap } from '../answer.ts';
 
 const LOG = zap('etcdserver/server.go:1', 'some requests were lost on the way', { level: 'info' });
-const read = (...rows: string[]): readonly Told[] => explainText([...rows, '', LOG].join('\n')).evidence.told ?? [];
+const read = (...rows: string[]): readonly UserStatement[] =>
+  explainText([...rows, '', LOG].join('\n')).evidence.told ?? [];
 const listEvents = (...rows: string[]): string[] => read(...rows).map(({ event }) => event);
 
 describe('a sentence around a log', () => {

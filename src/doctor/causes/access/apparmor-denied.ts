@@ -1,0 +1,196 @@
+import { posix } from 'node:path';
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import type { Directive } from '../../../hosts/discovery/types.ts';
+import { anyOf } from '../../any-of.ts';
+import { forEachMember } from '../../checks/helpers.ts';
+import { correctLines, formatDirective, isWithoutSettings } from '../../checks/units.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { MemberEvidence } from '../../evidence.ts';
+import { type Cause, DOWN, type Observation } from '../types.ts';
+import { PORT_DENIED } from './shared.ts';
+
+type Access = 'none' | 'read' | 'write';
+interface PathRule {
+  path: string;
+  access: Access;
+  directive: Directive;
+}
+
+const HOMES = ['/home', '/root', '/run/user'];
+const STRICT: Readonly<Record<string, readonly string[]>> = {
+  strict: ['/'],
+  full: ['/usr', '/boot', '/efi', '/etc'],
+  yes: ['/usr', '/boot', '/efi'],
+};
+/** ProtectSystem=strict does not change these. */
+const KERNEL = ['/dev', '/proc', '/sys'];
+
+const isYes = (value: string): boolean => /^(?:1|yes|y|true|t|on)$/i.test(value);
+
+/** Paths may have a prefix: "-" if the path may be missing, "+" for a path below the service's own root. */
+const pathsOf = (value: string): string[] =>
+  value
+    .split(/\s+/)
+    .map((word) => word.replace(/^["']?[-+]*/, '').replace(/["']$/, ''))
+    .filter((path) => path.startsWith('/'))
+    .map((path) => posix.normalize(path).replace(/(.)\/$/, '$1'));
+
+function rulesOf(directive: Directive): PathRule[] {
+  const { key, value } = directive;
+  const all = (paths: readonly string[], access: Access): PathRule[] =>
+    paths.map((path) => ({ path, access, directive }));
+  switch (key) {
+    case 'ProtectSystem': {
+      const paths = STRICT[isYes(value) ? 'yes' : value.toLowerCase()] ?? [];
+      return [...all(paths, 'read'), ...(paths.includes('/') ? all(KERNEL, 'write') : [])];
+    }
+    case 'ProtectHome':
+      if (value === 'read-only') return all(HOMES, 'read');
+      return isYes(value) || value === 'tmpfs' ? all(HOMES, 'none') : [];
+    case 'ReadOnlyPaths':
+      return all(pathsOf(value), 'read');
+    case 'ReadWritePaths':
+      return all(pathsOf(value), 'write');
+    case 'InaccessiblePaths':
+      return all(pathsOf(value), 'none');
+    default:
+      return [];
+  }
+}
+
+const isIn = (path: string, folder: string): boolean =>
+  folder === '/' || path === folder || path.startsWith(`${folder}/`);
+
+/** The longest path counts; for the same path the strictest rule, as systemd mounts them. */
+function ruleFor(path: string, directives: readonly Directive[]): PathRule | undefined {
+  const strictness: readonly Access[] = ['none', 'read', 'write'];
+  const above = directives.flatMap(rulesOf).filter((rule) => isIn(path, rule.path));
+  // A service cannot open anything below an inaccessible folder.
+  const shut = above.find(({ access, directive }) => access === 'none' && directive.key === 'InaccessiblePaths');
+  if (shut !== undefined) return shut;
+  return above.toSorted(
+    (a, b) => b.path.length - a.path.length || strictness.indexOf(a.access) - strictness.indexOf(b.access),
+  )[0];
+}
+
+/** Only for a stopped member: a running one may have been started with another unit. */
+const detectSystemdPathRules = forEachMember((member, evidence) => {
+  const { name, process, directives = [], needsReload, dataDir, files } = member;
+  const read = Object.values(files).flatMap(({ path, exists }) => (exists && path.startsWith('/') ? path : []));
+  const paths = [
+    ...(dataDir === undefined || isWithoutSettings(member, evidence) ? [] : [{ path: dataDir.path, access: 'write' }]),
+    ...unique(read).map((path) => ({ path, access: 'read' })),
+  ];
+  return paths.flatMap(({ path, access }) => {
+    const rule = ruleFor(path, directives);
+    if (process !== undefined || rule === undefined || rule.access === 'write' || rule.access === access) return [];
+    const { key, value, from } = rule.directive;
+    const does =
+      rule.access === 'read'
+        ? t`gives etcd on ${name} only read access to ${path}`
+        : t`hides ${path} from etcd on ${name}`;
+    return {
+      certainty: needsReload === true ? ('likely' as const) : ('proved' as const),
+      text: t`systemd ${does}: ${key}=${value} (${from}).`,
+    };
+  });
+});
+
+/** With these options names and connections just fail, without a "denied" message (systemd.resource-control, systemd.exec). */
+function offline(directives: readonly Directive[]): Directive | undefined {
+  const all = (key: string) => directives.filter((each) => each.key === key);
+  const alone = all('PrivateNetwork').find(({ value }) => isYes(value));
+  const dropped = all('IPAddressDeny').find(({ value }) => /\bany\b|(?:^|\s)0\.0\.0\.0\/0/.test(value));
+  const families = all('RestrictAddressFamilies');
+  const allowed = families.map(({ value }) => value).join(' ');
+  const none = allowed !== '' && !allowed.includes('~') && !/\bAF_INET6?\b/.test(allowed);
+  return alone ?? (all('IPAddressAllow').length === 0 ? dropped : undefined) ?? (none ? families.at(-1) : undefined);
+}
+
+/** Restrictions of a systemd unit that apply although owners and modes are right (systemd.exec, "Sandboxing"). */
+const detectSystemdNetworkRules = forEachMember(({ name, directives = [], sample, needsReload }) => {
+  const directive = offline(directives);
+  if (directive === undefined || sample?.healthy === true || needsReload === true) return undefined;
+  return t`systemd blocks the network of etcd on ${name}: ${directive.key}=${directive.value} (${directive.from}).`;
+});
+
+/** What the system says to a program because of a line of its unit, as if the host itself were at fault (systemd.exec). */
+const LIMITS: readonly (readonly [said: RegExp, keys: RegExp])[] = [
+  [/file too large|status=25\/XFSZ/, /^LimitFSIZE$/],
+  [/operation not permitted|bad system call|status=31\/SYS/, /^SystemCallFilter$/],
+  [/cannot allocate memory|out of memory|failed to reserve page summary memory/i, /^Limit(?:AS|DATA|STACK)$/],
+  [/resource temporarily unavailable|pthread_create failed/i, /^(?:LimitNPROC|TasksMax)$/],
+  [/status=24\/XCPU/, /^LimitCPU$/],
+  [/\bopen \S+: permission denied/, /^Group$/],
+];
+
+/** Of units as they are. A group matters only for files that the user alone may read. */
+function isUsual({ key, value }: Directive, { files, directives = [] }: MemberEvidence): boolean {
+  if (key !== 'Group') return /^(?:infinity|@system-service)$/.test(value);
+  const all = Object.values(files);
+  return (
+    all.some(({ group, denied }) => group === value || denied !== undefined) ||
+    directives.some((other) => other.key === 'User' && other.value === value)
+  );
+}
+
+const detectLimitingUnitLine = forEachMember((member, { lines }) =>
+  LIMITS.flatMap(([said, keys]): Observation[] => {
+    const limits = (member.directives ?? []).filter((each) => keys.test(each.key) && !isUsual(each, member));
+    const refused = lines.filter(({ host, raw }) => host === member.name && said.test(raw));
+    if (member.notRunning === undefined || limits.length === 0 || refused.length === 0) return [];
+    const shown = formatList(limits.map(formatDirective));
+    return [
+      {
+        certainty: limits.length === 1 ? 'proved' : 'likely',
+        text: [shown, ...refused.map(quoteLine)],
+        lines: refused,
+        ...correctLines(shown),
+      },
+    ];
+  }),
+);
+
+export const apparmorDenied: Cause = {
+  id: 'apparmor-denied',
+  family: 'access',
+  title: t`SELinux, AppArmor, seccomp or systemd’s sandbox denies the access`,
+  explanation: t`File modes and owners may be right, but a security module, or a hardening option of the unit (ProtectHome, ProtectSystem, ReadOnlyPaths), blocks etcd from that path or system call. SELinux looks at labels: files that were copied from a home directory, or a folder of the host in a container, have the wrong one.`,
+  patterns: [
+    {
+      match: anyOf([
+        /avc: +denied|SELinux is preventing|audit2allow|restorecon|apparmor="DENIED"|audit: type=1326|SECCOMP.{0,80}etcd|seccomp.{0,40}denied/,
+        PORT_DENIED,
+      ]),
+      certainty: 'proved',
+    },
+  ],
+  checks: [detectSystemdPathRules, detectSystemdNetworkRules, detectLimitingUnitLine],
+  leadsTo: [
+    ...DOWN,
+    'name-unknown',
+    'peer-unreachable',
+    'listens-elsewhere',
+    'address-not-local',
+    'file-unreadable',
+    'file-missing',
+    'data-dir-not-writable',
+    'disk-error',
+    'wrong-binary',
+    'service-environment',
+  ],
+  instructions: [
+    t`Add the path to the profile or to ReadWritePaths of the unit. Remove the options of the unit that block its network.`,
+    t`SELinux: give the files the label that belongs to their place (restorecon); for a folder of the host in a container use the mount option :Z. Switching SELinux off is no fix.`,
+  ],
+  commands: [
+    'sudo dmesg | grep -i denied',
+    ({ settings }) => settings,
+    'sudo restorecon -Rv /etc/etcd /var/lib/etcd /usr/local/bin/etcd',
+  ],
+  fixedBy: 'replay',
+  unitDirectives:
+    /^(?:Protect(?:System|Home)|(?:ReadOnly|ReadWrite|Inaccessible)Paths|PrivateNetwork|IPAddressDeny|RestrictAddressFamilies)$/,
+};

@@ -1,0 +1,48 @@
+import { t } from '../../../base/language.ts';
+import { CLIENT, formatFile } from '../../queries.ts';
+import type { Cause, Check } from '../types.ts';
+import { forEachCaller } from './shared.ts';
+
+/** etcd compares only serials, of every presented certificate, and never checks the list's dates or issuer (checkCRL). */
+const listRevokedCallers = forEachCaller(({ acceptor, port, held }) => {
+  const list = acceptor.files[port === 'peer' ? 'peer-crl' : 'client-crl'];
+  const serials = new Set(list?.crl?.serials.map(normalizeSerial));
+  const revoked = held.certificates.find(({ serial }) => serials.has(normalizeSerial(serial)));
+  if (list === undefined || revoked === undefined) return [];
+  return [
+    t`has the serial ${revoked.serial} ("${revoked.subject}"); ${formatFile(list, acceptor.name)} lists it as revoked`,
+  ];
+});
+
+/** This computer has no newer certificate to export if its own is on the list. */
+const detectRevokedCertificate: Check = (evidence) =>
+  listRevokedCallers(evidence).map((sign) =>
+    evidence.door === 'profile' && sign.hosts.includes(CLIENT)
+      ? {
+          ...sign,
+          instructions: t`This computer’s certificate was revoked, probably from another computer. A replay issues a new one.`,
+          commands: ['etcd-wizard replay PROFILE'],
+        }
+      : sign,
+  );
+
+const normalizeSerial = (serial: string): string => serial.replace(/^0+/, '').toUpperCase();
+
+export const certificateRevoked: Cause = {
+  id: 'certificate-revoked',
+  family: 'access',
+  title: t`The certificate is revoked`,
+  explanation: t`Its serial number is in the list of --client-crl-file or --peer-crl-file. etcd closes the connection after the handshake, without an alert.`,
+  patterns: [
+    {
+      match:
+        /certificate serial (?<serial>\S{1,80}) revoked|alert certificate revoked|certificate revoked|CERT_REVOKED|remote error: tls: revoked certificate/i,
+      certainty: 'proved',
+      blames: 'other',
+    },
+  ],
+  checks: [detectRevokedCertificate],
+  instructions: t`If the client or member is still authorized, it needs a new certificate. If etcd-wizard manages the cluster, run a replay so that this computer has the new one, then export it with "etcd-wizard certs export".`,
+  commands: ['openssl x509 -in {file} -noout -serial'],
+  fixedBy: 'renew',
+};

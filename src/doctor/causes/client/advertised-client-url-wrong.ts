@@ -1,0 +1,272 @@
+import { t } from '../../../base/language.ts';
+import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { forEachMember, inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Evidence, MemberEvidence } from '../../evidence.ts';
+import { findHandedOut } from '../../log/handed-out.ts';
+import { namesOthersOnly } from '../../log/typed-command.ts';
+import { ifText } from '../../log/whole-text.ts';
+import { listFacts } from '../../printed/later.ts';
+import {
+  findSetting,
+  formatSetting,
+  getSettingUrls,
+  getSettingValue,
+  isIpAddress,
+  isLoopback,
+  isReachableAt,
+  isWildcardAddress,
+  parseUrl,
+  type UrlParts,
+} from '../../queries.ts';
+import { isUnconnected } from '../network/shared.ts';
+import { type Cause, type Check, ifContainer } from '../types.ts';
+
+const servesPlainly = (member: MemberEvidence): boolean => {
+  const urls = getSettingUrls(member, 'listen-client-urls');
+  const outside = urls.filter(({ host }) => !isLoopback(host));
+  return urls.length > 0 && (outside.length > 0 ? outside : urls).every(({ scheme }) => scheme === 'http');
+};
+
+/** Ignores wildcard addresses, because all members may listen at 0.0.0.0. */
+const listensAt = (member: MemberEvidence, { host, port }: UrlParts): boolean =>
+  getSettingUrls(member, 'listen-client-urls').some(
+    (each) => !isWildcardAddress(each.host) && each.host === host && each.port === port,
+  );
+
+/**
+ * The URL has an address of the member's own host, where nothing listens on that port. Behind any other address a router or a load
+ * balancer may forward. What a URL that was dialled lacks, its own rules tell.
+ */
+function isUnserved(
+  { url, host, port }: UrlParts,
+  { name, addresses, facts, container }: MemberEvidence,
+  listening: readonly UrlParts[],
+  { lookups, dials }: Evidence,
+): boolean {
+  if (dials.some((dial) => dial.url === url)) return false;
+  // A host may have its own name as a loopback address.
+  const found = lookups.flatMap((each) => (each.name === host && each.from !== name ? each.addresses : []));
+  const at = isIpAddress(host) ? [host] : found;
+  const isListening = (address: string): boolean =>
+    listening.some((each) => each.port === port && isReachableAt(each.host, address)) ||
+    facts?.listeners.some((each) => String(each.port) === port && isReachableAt(each.address, address)) === true;
+  return (
+    container?.network === undefined &&
+    at.length > 0 &&
+    at.every((address) => !isLoopback(address) && addresses.includes(address) && !isListening(address))
+  );
+}
+
+/** Compares advertised with listen URLs: clients that ask the cluster for its members dial the advertised ones. */
+const detectWrongAdvertisedUrl = forEachMember((member, evidence) => {
+  const { members, dials } = evidence;
+  // If the member is stopped or serves without TLS by mistake, that is the cause, not its advertised URL.
+  if (members.length < 2 || member.notRunning !== undefined) return undefined;
+  if (getSettingValue(member, 'cert-file') !== '' && servesPlainly(member)) return undefined;
+  const setting = findSetting(member, 'advertise-client-urls');
+  const listed = members.flatMap(({ memberList = [] }) => memberList).find(({ name }) => name === member.name);
+  const own =
+    setting === undefined || setting.kind === 'default' ? [] : getSettingUrls(member, 'advertise-client-urls');
+  const urls = listed === undefined ? own : listed.clientUrls.flatMap((url) => parseUrl(url) ?? []);
+  const listening = getSettingUrls(member, 'listen-client-urls');
+  const listens = listening.length > 0 ? t`; it listens at ${getSettingValue(member, 'listen-client-urls')}` : '';
+  // Clients of this member reach another one, which answers: the error shows only when that one is down.
+  for (const url of urls) {
+    const owner = members.find((each) => each !== member && listensAt(each, url));
+    if (owner !== undefined && !listensAt(member, url))
+      return t`${member.name} advertises ${url.url}, which is the address of ${owner.name}${listens}.`;
+  }
+  // Members that dial each other over loopback are all on one machine, and so are their clients.
+  const oneMachine = members.every(({ name, peerUrl = '' }) => {
+    const reached = dials.flatMap(({ to, address }) => (to === name && address !== undefined ? address : []));
+    return isLoopback(parseUrl(peerUrl)?.host ?? '') || (reached.length > 0 && reached.every(isLoopback));
+  });
+  const onlyHere = listening.length > 0 && listening.every(({ host }) => isLoopback(host));
+  const wrong =
+    !onlyHere && !oneMachine && urls.every(({ host }) => isLoopback(host) || isWildcardAddress(host))
+      ? urls[0]
+      : listening.length === 0
+        ? undefined
+        : urls.find(
+            (url) =>
+              !listening.some(({ scheme }) => scheme === url.scheme) || isUnserved(url, member, listening, evidence),
+          );
+  if (wrong === undefined) return undefined;
+  const from = listed === undefined && setting ? formatSetting(setting) : t`the member list has ${wrong.url}`;
+  return t`${member.name} advertises a URL that clients cannot use: ${from}${listens}.`;
+});
+
+/** Container networks: other hosts reach a port inside one only after it is published. */
+const detectAdvertisedContainerAddress = forEachMember((member, { members, dials }) => {
+  const { container, name } = member;
+  const network = container?.network;
+  if (network === undefined) return undefined;
+  const elsewhere = members.some((each) => each !== member && isElsewhere(each, member));
+  return (['initial-advertise-peer-urls', 'advertise-client-urls'] as const).flatMap((flag) => {
+    const setting = findSetting(member, flag);
+    const own = getSettingUrls(member, flag).find(
+      ({ host }) => network.addresses.includes(host) || (elsewhere && isLoopback(host)),
+    );
+    const gone = dials.some(
+      (dial) => dial.to === name && isUnconnected(dial) && parseUrl(dial.url)?.host === own?.host,
+    );
+    if (setting === undefined || setting.kind === 'default' || own === undefined || !(elsewhere || gone)) return [];
+    const what = isLoopback(own.host) ? t`the container itself` : t`an address of the container’s own network`;
+    return {
+      text: t`${name} advertises ${own.url} (${formatSetting(setting)}). That is ${what}, which other hosts cannot reach.`,
+      isManual: true as const,
+    };
+  });
+});
+
+const isElsewhere = (other: MemberEvidence, { host, addresses }: MemberEvidence): boolean => {
+  const at = other.peerUrl === undefined ? undefined : parseUrl(other.peerUrl)?.host;
+  return other.host !== undefined
+    ? other.host !== host
+    : at !== undefined && !isLoopback(at) && !addresses.includes(at) && !/[a-z]/i.test(at);
+};
+
+const FAILS = /deadline exceeded|refused|unhealthy|unreachable|timed? ?out|reset|Failed to get the status/i;
+
+const TROUBLE = /\b(?:tries|fail\w*|errors?|can ?not|can't|problem|wrong|instead|refused?|unable)\b/i;
+
+/** Nothing can be dialled at 0.0.0.0: a client takes it for itself. */
+const detectListedWildcard: Check = ({ lines, printed = [] }) => {
+  const failed = lines.find(({ raw }) => FAILS.test(raw));
+  const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
+  if (failed === undefined) return [];
+  return list.flatMap(({ name, clientUrls }) => {
+    const url = clientUrls.find((each) => isWildcardAddress(parseUrl(each)?.host ?? each));
+    if (url === undefined) return [];
+    return {
+      hosts: [name],
+      text: [t`The member list has ${url} for ${name}, which clients take for their own host.`, quoteLine(failed)],
+    };
+  });
+};
+
+/** Addresses that a client logs or has in its settings, before it dials anything. */
+const GIVEN =
+  /\b(?:endpoints?|ETCD\w*|etcd[-_]?(?:servers?|hosts?|address\w*))["']?\s?[=:]\s?[[("'\\]*(?:https?:\/\/)?(?<host>[\w.-]+):\d{4,5}\b|"target":"\S*\/(?<target>[\w.-]+):\d{4,5}"/i;
+const DIALS_ITSELF =
+  /dial(?:ing:? dial)? tcp \[?(?:http:\/\/)?(?<address>(?:127\.0\.0\.1|0\.0\.0\.0|\[::1?\]|localhost):\d{4,5})/;
+
+/** A client that asks etcd for its members goes on with the addresses of that list, not with its own. */
+const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
+  const ofClient = lines.filter(({ raw, program }) => program !== 'etcd' && !/\betcdctl\b/.test(raw));
+  const given = ofClient.flatMap((line) => {
+    const { host, target } = GIVEN.exec(line.raw)?.groups ?? {};
+    const name = host ?? target;
+    return name === undefined ? [] : { line, name };
+  });
+  const [first] = given;
+  const failed = ofClient.filter(({ raw }) => DIALS_ITSELF.test(raw));
+  const address = DIALS_ITSELF.exec(failed[0]?.raw ?? '')?.groups?.address;
+  // A setting that has the local address explains it. What a client logs may come from etcd.
+  const isSet = given.some(
+    ({ line, name }) => isLoopback(name) && line.level === undefined && !/create|connect/i.test(line.raw),
+  );
+  if (first === undefined || address === undefined || isLoopback(first.name) || isSet) return [];
+  return {
+    title: t`etcd sends its clients to {listed}, which only its own host reaches`,
+    hosts: [first.name],
+    text: [t`The client was given ${first.name}, and dials ${address} later.`, ...failed.slice(0, 2).map(quoteLine)],
+    lines: failed,
+    values: { given: first.name, listed: address },
+    instructions: [
+      t`Set etcd’s --advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) to http://{given}:2379 (https with TLS), then restart it or recreate its container. The client’s settings are right: it reached {given}, and the member list sent it to {listed}.`,
+      t`If the member list has no such address, the client’s host takes {given} for itself: look into its /etc/hosts.`,
+    ],
+    commands: ['etcdctl --endpoints={given}:2379 member list', 'getent hosts {given}'],
+  };
+});
+
+/** The client reached etcd, asked it for its members, and was sent to an address that only etcd's host can use. */
+const detectHandedOutAddress: Check = inPastedText(({ lines }) => {
+  const found = findHandedOut(lines);
+  // A client on etcd's own host has no trouble with it.
+  const hasTrouble = lines.some(({ raw }) => TROUBLE.test(raw));
+  if (found === undefined || !(found.hasFailed || hasTrouble)) return [];
+  const { given, listed, hasFailed } = found;
+  // A name that only the other members and their containers know.
+  const isName = !isLoopback(listed.host) && !isIpAddress(listed.host);
+  const isOfPatroni = lines.some(({ raw }) => /\bpatroni/i.test(raw));
+  return {
+    certainty: hasFailed ? 'likely' : 'possible',
+    title: isName
+      ? t`etcd sends its clients to {listed}, a name that this one does not know`
+      : t`etcd sends its clients to {listed}, which only its own host reaches`,
+    hosts: [given.host],
+    text: [
+      t`${given.url} answers, and its list of members has ${listed.url}, which the client dials next.`,
+      ...found.lines.slice(0, 2).map(quoteLine),
+    ],
+    lines: found.lines,
+    values: { url: given.url, listed: listed.url },
+    instructions: [
+      isName
+        ? t`etcd runs. Either let the client’s host resolve the names in that list, or set advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) of each member to its own address that clients reach, in the place of {listed}, and restart it.`
+        : t`etcd runs. On its host set advertise-client-urls (ETCD_ADVERTISE_CLIENT_URLS) to {url} in the place of {listed}, and restart it. With several members each has its own address there.`,
+      ...(isOfPatroni
+        ? [t`Until then use_proxies: true in Patroni’s section of etcd keeps it from asking for the list.`]
+        : []),
+    ],
+    commands: ['etcdctl --endpoints={url} member list', ({ settings }) => settings, ({ restart }) => restart],
+  };
+});
+
+export const advertisedClientUrlWrong: Cause = {
+  id: 'advertised-client-url-wrong',
+  family: 'client',
+  title: t`A member advertises a URL that others cannot use`,
+  explanation: t`Clients that ask the cluster for its members (etcdctl --cluster, Calico, Patroni, the v2 etcdctl) dial the URLs of --advertise-client-urls, and members dial each other’s peer URLs. With localhost, 0.0.0.0, an address inside a container’s network (172.17.0.2) or http on a TLS port, the first call works and the next one fails.`,
+  confusedWith: { 'http-to-tls-port': t`If the endpoint itself was given with http://, correct the endpoint.` },
+  patterns: [
+    {
+      match: /failed to check the health of member \S{1,40} on http:.{0,300}malformed HTTP/,
+      certainty: 'proved',
+      blames: 'other',
+    },
+    {
+      match:
+        /member \S{1,40} (?:is unreachable: \[|on )http:\/\/|failed to check the health of member \S{1,40} on http:/,
+      blames: 'other',
+      when: ({ raw }) => /malformed HTTP response|https:\/\/|\\x15\\x03/.test(raw),
+    },
+    {
+      match:
+        /member https?:\/\/(?:0\.0\.0\.0|127\.0\.0\.1|localhost|\[::\])\S* (?:has no leader|is unhealthy|is unreachable)/,
+      certainty: 'possible',
+      blames: 'nobody',
+    },
+    // The endpoint answered with a list of members.
+    {
+      match: /dial tcp (?:0\.0\.0\.0|\[::\]):\d/,
+      blames: 'other',
+      when: ({ target = '' }) => !/^(?:0\.0\.0\.0|\[::\])?(?::|$)/.test(target),
+    },
+    { match: /(?:127\.0\.0\.1|localhost|::1).{0,400}refused/, blames: 'other', when: ifText(namesOthersOnly) },
+    { match: /advertise client URLs are not set/, on: 'text' },
+    { match: /cluster has no published client endpoints/, blames: 'nobody' },
+  ],
+  checks: [
+    detectWrongAdvertisedUrl,
+    detectAdvertisedContainerAddress,
+    detectListedWildcard,
+    detectHandedOutAddress,
+    detectDialledElsewhere,
+  ],
+  ruledOutBy: [endedEtcdIsRunning],
+  suggestedBy: { 'address-changed': 7 },
+  leadsTo: ['http-to-tls-port', 'peer-unreachable'],
+  instructions: [
+    t`Set --advertise-client-urls to the address that clients reach, with https, and restart the member.`,
+    ifContainer(
+      t`In a container that is the address of the host, with published ports; the certificate needs it, too.`,
+    ),
+    t`The same holds for --initial-advertise-peer-urls and --initial-cluster. A member that is already in the cluster keeps the peer URL of the member list: change it with "etcdctl member update".`,
+  ],
+  commands: ['etcdctl member list -w table'],
+  fixedBy: 'replay',
+};

@@ -1,0 +1,137 @@
+import { t } from '../../../base/language.ts';
+import {
+  CERTIFICATE_REQUIRED,
+  isScraping,
+  listRefusedClients,
+  mayWithholdCertificate,
+  NONE_PROVIDED,
+} from '../../checks/client-tls.ts';
+import { hasClientAuth, isFromController } from '../../checks/handshakes.ts';
+import { checkPastedClients } from '../../checks/pasted-clients.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Evidence, LogLine } from '../../evidence.ts';
+import { findClientFiles, formatClientFlags } from '../../fix/client-files.ts';
+import { lacksCertificate, readTypedCommands } from '../../log/typed-command.ts';
+import { ifText } from '../../log/whole-text.ts';
+import { CLIENT, findMember } from '../../queries.ts';
+import type { Cause, Check, Observation, Suspicion } from '../types.ts';
+
+/** What etcdctl prints if etcd closes its connection, or if it does not trust etcd. A refused one never got that far. */
+const FAILS =
+  /context deadline exceeded|connection(?: error)?:? (?:desc = )?"?(?:connection )?closed|transport is closing|malformed HTTP response|bad certificate|certificate required|server preface|etcd cluster is unavailable|http: server gave HTTP|EOF$/i;
+const NOT_REACHED = /connection refused|no such host|no route to host|i\/o timeout/;
+const TYPED =
+  /(?:^|(?<prompt>[$#]) ?)(?<command>(?:(?:sudo|kubectl|oc|docker|crictl|k3s|minikube|ETCDCTL_API=3) ?[^$#|&;<>`]*)?\betcdctl(?<rest>(?: [^|&;<>`$]*)?))/;
+const GIVEN = /ETCDCTL_(?:CERT|CA)|\/etc\/etcd\.env/;
+/** Docker, Podman and a shell have their own etcd, without TLS. */
+const PLAIN = /http:\/\/|\bdocker (?:run|exec)(?!.{0,80}k8s_)/;
+
+const isOfClient = ({ program, side, port }: LogLine): boolean =>
+  program !== 'etcd' && side !== 'acceptor' && port !== 'peer';
+
+/** An etcdctl that was typed without the files that etcd demands where this program set it up. */
+function detectBareEtcdctl(evidence: Evidence): Observation | [] {
+  const { lines } = evidence;
+  const files = findClientFiles(evidence);
+  if (files === undefined || !readTypedCommands(lines).lacksCertificate) return [];
+  const shown = lines.filter(({ isProse }) => isProse !== true);
+  const failures = shown.filter((line) => isOfClient(line) && FAILS.test(line.raw) && !NOT_REACHED.test(line.raw));
+  const commands = shown.flatMap(({ raw }): Partial<Record<string, string>>[] => {
+    const groups = TYPED.exec(raw)?.groups;
+    return groups === undefined ? [] : [groups];
+  });
+  const typed =
+    commands.find(({ prompt }) => prompt !== undefined) ?? commands.find(({ rest = '' }) => !rest.includes(':'));
+  if (typed === undefined || failures.length === 0 || shown.some(({ raw }) => GIVEN.test(raw) || PLAIN.test(raw)))
+    return [];
+  const { command = '', rest = '' } = typed;
+  const flags = [/--endpoints/.test(rest) ? '' : ' --endpoints=https://127.0.0.1:2379', ` ${formatClientFlags(files)}`];
+  const whole = `${command.slice(0, command.length - rest.length)}${flags.join('')}${rest || ' endpoint health'}`;
+  return {
+    title: t`etcdctl was called without certificates, and the etcd of ${files.owner} answers only with them`,
+    text: [t`The command has no --cacert, --cert and --key.`, ...failures.slice(0, 2).map((line) => quoteLine(line))],
+    lines: failures,
+    instructions: [
+      t`etcd itself need not have a fault. Type the same command with the files of ${files.owner}: --cacert, --cert and --key.`,
+      t`They are in the pod of etcd and on its host, where only root may read them.`,
+    ],
+    commands: [whole.replace(/ +/g, ' ').trim()],
+  };
+}
+
+const detectClientWithoutCertificate: Check = (evidence) => {
+  const asking = evidence.dials.find((dial) => {
+    if (!isFromController(dial) || dial.port !== 'client' || dial.answered === true || /^http:/i.test(dial.url))
+      return false;
+    const member = findMember(evidence, dial.to);
+    return dial.asksCertificate === true || (member !== undefined && hasClientAuth(member, 'client'));
+  });
+  if (evidence.client === undefined || evidence.client.certificate !== undefined || asking === undefined) return [];
+  return { hosts: [CLIENT], text: t`${asking.url} requires a client certificate, but the client has none.` };
+};
+
+const OF_METRICS: Suspicion = {
+  title: t`The program that reads etcd’s metrics presents no certificate that etcd accepts`,
+  evidence: t`/metrics on the client port needs a client certificate, like any other request.`,
+  remedy: {
+    instructions: [
+      t`Let it ask etcd’s port for metrics, which needs no certificate: --listen-metrics-urls=http://ADDRESS:2381. With kubeadm it is there already, for 127.0.0.1 alone: change it in /etc/kubernetes/manifests/etcd.yaml, and the port in the settings of Prometheus (kubeEtcd.service in its chart).`,
+      t`Or give the job of Prometheus a certificate: ca_file, cert_file and key_file in its tls_config.`,
+    ],
+    commands: ['curl -s http://127.0.0.1:2381/metrics | head -n 3'],
+  },
+};
+
+const suspectScraper = (evidence: Evidence): Suspicion | undefined =>
+  listRefusedClients(evidence).some(isScraping) ? OF_METRICS : undefined;
+
+export const clientWithoutCertificate: Cause = {
+  id: 'client-without-certificate',
+  family: 'client',
+  title: t`The client presents no certificate, but the server requires one`,
+  explanation: t`With --client-cert-auth, and also with --trusted-ca-file alone, etcd accepts only clients that present a certificate. This client presents none: a health check, Prometheus, a browser, or etcdctl without --cert and --key. --insecure-skip-tls-verify does not help, because it only skips the check of the server.`,
+  confusedWith: {
+    'wrong-ca': t`If etcd’s log has "unknown authority", the client does present a certificate, but its CA is not trusted.`,
+    'routine-warnings': t`If etcd’s log has "EOF", the client closed the connection before the handshake.`,
+  },
+  patterns: [
+    {
+      match: NONE_PROVIDED,
+      on: 'text',
+      certainty: 'proved',
+      blames: 'other',
+      when: ifText(mayWithholdCertificate),
+      title: t`The client sends no certificate: it has none, or withholds one from another CA`,
+    },
+    { match: NONE_PROVIDED, on: 'text', certainty: 'proved', blames: 'other' },
+    {
+      match: CERTIFICATE_REQUIRED,
+      on: 'text',
+      certainty: 'proved',
+      when: ifText((lines) => !mayWithholdCertificate(lines)),
+    },
+    // What the client was given is above its error.
+    {
+      match:
+        /^curl: \(\d+\).{0,200}(?:alert handshake failure|reset by peer)|bad certificate|malformed version message: ""|etcd cluster is unavailable or misconfigured$|non-zero return code/i,
+      blames: 'nobody',
+      when: ({ side, port }, _match, lines) => side !== 'acceptor' && port !== 'peer' && lacksCertificate(lines),
+    },
+    {
+      match:
+        /No client certificate (?:sent|provided)|ERR_BAD_SSL_CLIENT_AUTH_CERT|(?<!\(58\) NSS: )client certificate not found|peer did not return a certificate/i,
+      blames: 'other',
+    },
+  ],
+  checks: [detectBareEtcdctl, checkPastedClients, detectClientWithoutCertificate],
+  blocksRequests: true,
+  suggestedByClient: suspectScraper,
+  instructions: [
+    t`Give the client a certificate and key from the CA that etcd trusts. Some clients do not send a certificate from another CA.`,
+    t`A health check can ask the plain listener of --listen-metrics-urls instead.`,
+  ],
+  commands: [
+    'export ETCDCTL_CACERT=CA ETCDCTL_CERT=CERTIFICATE ETCDCTL_KEY=KEY',
+    'etcd-wizard certs export PROFILE --client root --out .',
+  ],
+};

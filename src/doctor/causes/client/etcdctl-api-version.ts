@@ -1,0 +1,161 @@
+import { t } from '../../../base/language.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { hasReleaseBefore } from '../../checks/releases.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine } from '../../evidence.ts';
+import { ifText } from '../../log/whole-text.ts';
+import type { Cause, Check, Pattern } from '../types.ts';
+
+const hasOldApi = (lines: readonly LogLine[]): boolean => lines.some(({ raw }) => /\/v2\b/.test(raw));
+
+const NOT_SERVED =
+  /client: response is invalid json|\/v2\/(?:keys|members|stats|machines|auth)\b.{0,400}404|Bad response : 404|invalid character 'p' after top-level value/;
+
+const CLIENTS = [
+  {
+    match: /\bpatroni/i,
+    instructions: t`Patroni speaks v3 with the section etcd3 in the place of etcd. Its keys begin anew there: stop Patroni on all nodes, the primary last, rename the section, and start the former primary first.`,
+  },
+  {
+    match: /\bvault\b/i,
+    instructions: t`In Vault’s section storage "etcd" set etcd_api = "v3", and list the members in "address".`,
+  },
+  {
+    match: /\btraefik/i,
+    instructions: t`Traefik 2 speaks v3. Traefik 1.7 does with useAPIV3 = true in its section [etcd].`,
+  },
+  {
+    match: /\bregistrator\b/i,
+    instructions: t`Registrator knows v2 alone. Take a program that speaks v3 in its place, or the labels of Docker with Traefik 2.`,
+  },
+  { match: /\bconfd\b/, instructions: t`Start confd with -backend etcdv3.` },
+  {
+    match: /\bskydns\b/i,
+    instructions: t`SkyDNS knows v2 alone. CoreDNS takes its place: its plugin "etcd" reads the same records from v3.`,
+  },
+  {
+    match: /\bflannel/i,
+    instructions: t`Use flannel 0.18 or later, and write its configuration again with v3: etcdctl put /coreos.com/network/config.`,
+  },
+  { match: /\bcalico/i, instructions: t`Use Calico 3: its etcdv3 datastore speaks v3.` },
+  {
+    match: /cluster-store|\bdockerd?\b.*etcd:\/\//,
+    instructions: t`Docker’s cluster store knows v2 alone. Use swarm mode, which needs no etcd.`,
+  },
+  {
+    match: /\bcurl\b.*\/v2\//,
+    instructions: t`Ask v3 in the place of v2: etcdctl put and get, or /v3/kv/put and /v3/kv/range, which take keys and values in base64.`,
+  },
+] satisfies Pattern[];
+
+/** What a client of v3 gets from an etcd 2. */
+const UNKNOWN_PROTOCOL =
+  /code = (?:13|14|Internal|Unavailable)\b|transport is closing|retrying of unary invoker failed|grpc: timed out/;
+const IS_ETCD_2 = /\betcd\b[^\n\d]{0,24}v?2\.[0-3]\.\d{1,2}\b|"etcdserver": ?"2\./i;
+
+/** Clients of etcd's old API (v2), which etcd does not serve by itself since 3.4, each with its way to v3. */
+const detectOldServer: Check = inPastedText(({ lines }) => {
+  // Who writes of an upgrade names both.
+  const isNewer = lines.some(({ raw }) => /\betcd\b[^\n\d]{0,24}v?3\.|\b(?:upgrad|migrat|updat)\w+/i.test(raw));
+  const old = !isNewer ? lines.find(({ raw }) => IS_ETCD_2.test(raw)) : undefined;
+  const failed = lines.filter(({ raw, program }) => program !== 'etcd' && UNKNOWN_PROTOCOL.test(raw));
+  if (old === undefined || failed.length === 0) return [];
+  return {
+    title: t`This etcd is of version 2 and does not know API v3, which the client uses`,
+    text: [t`This client speaks v3, and the text names an etcd 2, which does not know it.`, quoteLine(old)],
+    lines: failed,
+    instructions: [
+      t`Upgrade etcd to 3.0, and from there to one minor version after the other. The keys of v2 stay, and have to be migrated for clients of v3.`,
+      t`Kubernetes up to 1.12 also takes --storage-backend=etcd2.`,
+    ],
+    commands: ['etcd --version'],
+  };
+});
+
+const UNTIL_THEN = t`Until then --enable-v2=true on each member of etcd 3.4 or 3.5 serves the old API. etcd 3.6 does not have it.`;
+
+const detectOldClient: Check = inPastedText(({ lines }) => {
+  const asksV2 = lines.some(({ raw }) => /\/v2\/(?:keys|members|stats|machines|auth)\b/.test(raw));
+  const isRefused = ({ raw }: LogLine) => NOT_SERVED.test(raw) || (asksV2 && /^404 page not found$/.test(raw));
+  const refused = lines.filter(isRefused);
+  const isNamed = (client: RegExp) => lines.some(({ raw }: LogLine) => client.test(raw));
+  const step = refused.length === 0 ? undefined : CLIENTS.find(({ match }) => isNamed(match))?.instructions;
+  if (step === undefined) return [];
+  return {
+    title: t`The client uses API v2, which etcd does not serve by itself since 3.4`,
+    text: refused.slice(0, 3).map(quoteLine),
+    lines: refused,
+    instructions: [step, UNTIL_THEN],
+    commands: ['etcd --version'],
+  };
+});
+
+export const etcdctlApiVersion: Cause = {
+  id: 'etcdctl-api-version',
+  family: 'client',
+  title: t`The client asks for an API that this etcd does not serve`,
+  explanation: t`The old API (v2, under /v2/) and today’s (v3) have other commands, flags and data. Up to 3.3 etcdctl used v2 unless ETCDCTL_API=3 was set. From 3.4 on etcd does not serve v2 (until 3.5 --enable-v2 brings it back), and clients of v2 get "404 page not found". An etcd 2 does not know v3.`,
+  patterns: [
+    {
+      match: /No help topic for '/,
+      when: ifText((lines) => lines.some(({ raw }) => /(?:^|[$#] )ETCDCTL_API=3\s*$/.test(raw))),
+      instructions: t`ETCDCTL_API=3 on a line of its own stays in the shell, and etcdctl does not get it. Export it, or write it before the command.`,
+      commands: ['export ETCDCTL_API=3'],
+    },
+    {
+      match: /unknown (?:service|method) (?:\w{1,30} for service )?(?:etcdserverpb|authpb)|etcdserver: not capable/,
+      certainty: 'proved',
+      blames: 'nobody',
+    },
+    {
+      match: /unknown service (?:v3lockpb|v3electionpb)\b/,
+      blames: 'nobody',
+      when: ifText((lines) => hasReleaseBefore(lines, '3.2.0')),
+      instructions: t`etcd has locks and elections since 3.2: upgrade it, from each minor version to the next.`,
+    },
+    {
+      match:
+        /No help topic for '|unknown flag: --(?:ca-file|cert-file|key-file|endpoint|peers|no-sync|username)\b|unknown command "(?:cluster-health|ls|mk|mkdir|rm|rmdir|set|setdir|update|exec-watch|import|backup)" for "etcdctl"|flag provided but not defined: -(?:cacert|cert|key|endpoints|insecure-skip-tls-verify|prefix|write-out|w)\b/,
+    },
+    // The client says which release it needs.
+    {
+      match:
+        /Detected Etcd version (?<has>\S{1,20}) is lower than (?<release>[\d.]+\d)|not supported on version lower than (?<release2>[\d.]+\d)|etcd cluster version (?<old>\S{1,20}) is less than the required version (?<release3>[\d.]+\d)/,
+      blames: 'nobody',
+      instructions: t`This client needs etcd {release} or later. Upgrade etcd, from each minor version to the next, or use an older release of the client.`,
+      commands: ['etcd --version'],
+    },
+    {
+      match: /gRPC gateway is not enabled in etcd cluster/,
+      blames: 'nobody',
+      instructions: t`This client uses etcd’s gateway for HTTP and JSON. A configuration file switches it off unless it has enable-grpc-gateway: true. Add that on each member, and restart them one by one.`,
+      commands: [({ settings }) => settings, ({ restart }) => restart],
+    },
+    // The path of the JSON gateway depends on the release, too: /v3alpha up to 3.2, /v3beta in 3.3, /v3 from 3.4 on.
+    {
+      match:
+        /\/v[23](?:alpha|beta)?\b.{0,400}404 page not found|\/v2\/(?:keys|members|stats|machines|auth|cluster)\b.{0,200}(?:404|not found)|\betcd\b.{0,200}(?:response|status) code:? 404|invalid character 'p' after top-level value|client: response is invalid json\. The endpoint is probably not valid etcd cluster endpoint|flag provided but not defined: -enable-v2/i,
+      blames: 'nobody',
+    },
+    {
+      match: /\bETCDCTL_(?:CA|CERT|KEY)_FILE=/,
+      blames: 'nobody',
+      when: ifText((lines) => lines.some(({ raw }) => /ETCDCTL_API=3/.test(raw))),
+    },
+    // The command or the URL is above the error.
+    { match: /404 page not found/, blames: 'nobody', when: ifText(hasOldApi) },
+    {
+      match: /unrecognized environment variable ETCDCTL_API|unknown flag: --(?:cacert|cert)\b/,
+      certainty: 'possible',
+      blames: 'nobody',
+    },
+  ],
+  checks: [detectOldClient, detectOldServer],
+  suggestedBy: { upgraded: 5 },
+  instructions: [
+    t`Set ETCDCTL_API=3 for an etcdctl before 3.4, and use today’s commands, flags and variables: endpoint health, --cacert, --cert, --key, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY. Let other clients speak v3 (Patroni: the section etcd3).`,
+    t`If a client of v3 gets "404" (Patroni with etcd3): set enable-grpc-gateway: true in etcd’s configuration file, which older releases need, and restart the members one by one.`,
+    t`Compare the versions and upgrade the older side. Keys that were stored with v2 are migrated while etcd is still of version 3.4 or earlier.`,
+  ],
+  commands: ['ETCDCTL_API=3 etcdctl endpoint health', 'etcdctl version'],
+};

@@ -1,0 +1,53 @@
+import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
+import type { LogLine } from '../../evidence.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import type { Cause } from '../types.ts';
+
+/** Codes of gRPC that only a server gives. The others may come from the client itself. */
+const CODES =
+  'InvalidArgument|NotFound|AlreadyExists|PermissionDenied|FailedPrecondition|OutOfRange|Unauthenticated|DataLoss';
+const UPPER = CODES.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
+
+const isAboutEtcd = judgeOnce(
+  (lines) =>
+    lines.some(({ raw }) => /etcd/i.test(raw)) &&
+    !lines.some(({ raw }) => /\b(?:kubelet|containerd|crio?|dockerd)\b/.test(raw)),
+);
+
+/** Container runtimes and others speak gRPC, too. */
+const isOfEtcd = ({ raw, program }: LogLine, lines: readonly LogLine[]): boolean =>
+  program !== 'etcd' &&
+  !/\b(?:container|image|sandbox|pod|csi|volume|runtime)\b/i.test(raw) &&
+  (/etcd|:2379\b/i.test(raw) || isAboutEtcd(lines));
+
+export const requestRefused: Cause = {
+  id: 'request-refused',
+  family: 'client',
+  title: t`etcd answers, and refuses the request itself`,
+  explanation: t`The answer has a status code of etcd, so address, network and certificates are fine. The request lacks something, or the user may not do it.`,
+  patterns: [
+    {
+      match: anyOf(
+        [
+          `code = (?:${CODES}) desc`,
+          `<(?:${CODES}) error: `,
+          `(?:code|status): (?:${CODES}), message: `,
+          `StatusCode\\.(?:${UPPER})\\b`,
+          `StatusRuntimeException: (?:${UPPER})\\b`,
+          `\\b\\d{1,2} (?:${UPPER}): `,
+          `GRPC(?:${CODES})Error\\b|\\bPreconditionFailedError\\b`,
+          '"(?:grpc_)?code": ?(?:3|5|6|7|9|11|16)\\b.{0,40}"message"',
+        ].map((source) => new RegExp(source)),
+      ),
+      blames: 'nobody',
+      when: (line, _match, lines) => isOfEtcd(line, lines),
+    },
+  ],
+  isLastResort: true,
+  instructions: [
+    t`Compare the versions of client and etcd, and turn on the client’s debug log: it shows which request is refused.`,
+    t`InvalidArgument (3) is also the answer to a request without a login where etcd’s users are switched on. PermissionDenied (7) and Unauthenticated (16) are about the user, too.`,
+  ],
+  commands: ['etcdctl auth status', 'etcdctl version'],
+};

@@ -1,0 +1,31 @@
+import { t } from '../../../base/language.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteStatement } from '../../context/support.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Cause, Check } from '../types.ts';
+
+const IS_AHEAD =
+  /required revision (?:has been compacted|is a future revision)|Too large resource version|resourceVersion .{0,60}(?:too (?:old|large)|higher)|(?:don['’]?t|not|never|no longer) (?:see|get|notice|receive)\w* (?:any |the )?(?:new |further )?(?:updates?|changes|events?)|until (?:I|we|they are|it is) restart|(?:do(?:es)?(?:n['’]t| not)|no longer|not) (?:create|start|schedule|delete|reconcile|update|scale)\w* (?:\w+ ){0,2}?(?:pods?|replicasets?|deployments?|objects?|endpoints?|services?)|(?:pods?|deployments?|replicasets?|services?) (?:are|is|do|does|get)(?:n['’]t| not| never) (?:being )?(?:created?|scheduled?|updated?|started?|show\w*)|no (?:new )?(?:replicasets?|pods?) (?:\w+ ){0,2}?(?:shows?|appears?|created|come)/i;
+
+/** Clients that know newer revisions than a restored cluster has: they miss what changes until they start again. */
+const detectClientsAhead: Check = inPastedText(({ lines, told = [] }) => {
+  const restored = told.find(({ event }) => event === 'restored');
+  const ahead = lines.filter(({ raw }) => IS_AHEAD.test(raw));
+  const [line] = ahead;
+  // A cluster that does not run has another trouble.
+  const isDown = lines.some(({ raw }) => /connection refused|no leader|panic: |ID mismatch/i.test(raw));
+  if (restored === undefined || line === undefined || isDown) return [];
+  return { text: [quoteStatement(restored), quoteLine(line)], lines: ahead };
+});
+
+export const clientsAhead: Cause = {
+  id: 'clients-ahead',
+  family: 'data',
+  title: t`Clients still go by revisions from before the restore, and miss changes`,
+  explanation: t`etcd counts its changes, and clients wait for what follows the last one that they have seen. A restored cluster begins at the number of its snapshot. Until it has passed the old one, such a client gets nothing.`,
+  checks: [detectClientsAhead],
+  instructions: [
+    t`etcd itself needs nothing. Start its clients again, so that they read everything anew. In Kubernetes first all API servers, then controller managers, schedulers and kubelets, and operators that watch objects.`,
+    t`For the next restore: etcdutl 3.6 has --bump-revision 1000000000 --mark-compacted, which spares clients that.`,
+  ],
+};

@@ -1,0 +1,37 @@
+import { t } from '../../../base/language.ts';
+import { forEachMember } from '../../checks/helpers.ts';
+import { type Cause, ifOthersHealthy, onlyIf } from '../types.ts';
+
+/** Deleted files exist as long as a process has them open: etcd serves, but cannot restart. */
+const detectDeletedData = forEachMember(({ name, process, sample, dataDir, container }) => {
+  if (process === undefined || sample?.healthy !== true || container !== undefined) return undefined;
+  if (dataDir === undefined || dataDir.hasWal) return undefined;
+  const lost = dataDir.exists ? t`no longer has its log` : t`no longer exists`;
+  return {
+    text: t`etcd on ${name} still answers, but ${dataDir.path} ${lost}: it was deleted or moved while etcd was running.`,
+    values: { path: dataDir.path, pid: String(process.pid) },
+  };
+});
+
+export const dataDeleted: Cause = {
+  id: 'data-deleted',
+  family: 'data',
+  title: t`The data directory was deleted while etcd runs`,
+  explanation: t`A running etcd keeps its files open and continues to serve after they are deleted. At the next restart or power cut all data is lost.`,
+  checks: [detectDeletedData],
+  suggestedBy: { 'host-remade': 7, 'disk-lost': 6 },
+  leadsTo: ['already-bootstrapped', 'database-damaged', 'disk-error'],
+  instructions: [
+    t`Do not restart etcd and do not request a snapshot: etcd would look for the deleted file and stop. The first command copies the database from the open file.`,
+    ifOthersHealthy(t`Then remove this member and add it again: it copies the data from the others.`),
+    onlyIf(
+      'alone',
+      t`Restore the copy into a new data directory, with the member’s own --name, --initial-cluster and --initial-advertise-peer-urls. etcd 3.4 has "etcdctl snapshot restore" for that.`,
+    ),
+  ],
+  commands: [
+    `sudo sh -c 'for f in /proc/$1/fd/*; do case $(readlink "$f") in */snap/db*) kill -STOP $1; cp "$f" etcd-rescue.db; kill -CONT $1;; esac; done' sh {pid}`,
+    onlyIf('alone', 'etcdutl snapshot restore etcd-rescue.db --skip-hash-check --data-dir /var/lib/etcd.restored'),
+  ],
+  approach: t`Do not restart etcd. Rescue the database from the running process first.`,
+};

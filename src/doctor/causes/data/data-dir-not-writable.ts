@@ -1,0 +1,151 @@
+import { formatMode } from '../../../base/file-mode.ts';
+import { t } from '../../../base/language.ts';
+import { etcdIsRunning, folderIsWritable } from '../../checks/contradictions.ts';
+import { forEachMember, inPastedText } from '../../checks/helpers.ts';
+import { formatDirective } from '../../checks/units.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import { type Cause, DOWN, ifContainer } from '../types.ts';
+
+/**
+ * Another user than that of the data. Without User= it is root, which may not open the files of others if the unit leaves it few
+ * capabilities.
+ */
+const detectWrongUnitUser = forEachMember((member, { lines }) => {
+  const { name, manager, notRunning, dataDir, directives = [] } = member;
+  const { path, owner, denied } = dataDir ?? {};
+  if (manager?.kind !== 'systemd' || notRunning === undefined || path === undefined || owner === undefined)
+    return undefined;
+  const user = directives.find(({ key }) => key === 'User');
+  const refused = lines.filter(
+    ({ host, raw }) => host === name && raw.includes(path) && raw.includes('permission denied'),
+  );
+  if (owner === 'root' || notRunning.user === owner || (refused.length === 0 && denied === undefined)) return undefined;
+  // The data of a user that was chosen later still belongs to the former one.
+  if (user !== undefined && !user.from.includes('.conf')) return undefined;
+  return {
+    text:
+      user === undefined
+        ? t`The unit ${manager.name ?? 'etcd'} on ${name} has no User=, so etcd starts as root, and ${path} belongs to ${owner}.`
+        : t`${formatDirective(user)} on ${name} has another user than the data: ${path} belongs to ${owner}.`,
+    certainty: 'proved',
+    lines: refused,
+    values: { path, file: path },
+    instructions:
+      user === undefined
+        ? t`Write User=${owner} under [Service] in the unit, and start it again. The owner of the data is right: leave it as it is.`
+        : t`Correct or remove that line, and start etcd again. The owner of the data is right: leave it as it is.`,
+    commands: [({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],
+  };
+});
+
+const OWNER_CAN_CREATE = 0o300;
+const GROUP_CAN_CREATE = 0o030;
+const OTHERS_CAN_CREATE = 0o003;
+
+/** The user's groups are unknown, so a group that may write counts as sufficient. */
+const detectUnwritableDataDir = forEachMember(({ name, process, notRunning, facts, dataDir }) => {
+  if (dataDir?.exists !== true) return undefined;
+  const { path, denied, owner, mode } = dataDir;
+  const values = { path, file: path };
+  const user = process?.user ?? facts?.etcdProcesses.find((each) => each.dataDir === path)?.user;
+  // The gatherer tested this as the service user.
+  if (denied !== undefined)
+    return {
+      text: t`${user ?? notRunning?.user ?? t`etcd’s user`} cannot write to ${path} on ${name}: ${denied}.`,
+      values,
+    };
+  if (user === undefined || user === 'root' || owner === undefined || mode === undefined) return undefined;
+  const may =
+    owner === user
+      ? (mode & OWNER_CAN_CREATE) === OWNER_CAN_CREATE
+      : (mode & (GROUP_CAN_CREATE | OTHERS_CAN_CREATE)) !== 0;
+  const owned = t`${path} on ${name} belongs to ${owner} with mode ${formatMode(mode)}`;
+  return may ? undefined : { text: t`${owned}; etcd runs as ${user}.`, values: { ...values, user } };
+});
+
+/** Running etcd or restoring a snapshot as root leaves files that the service user cannot open. */
+const detectForeignDataOwner = forEachMember(({ name, process, notRunning, dataDir }, { lines }) => {
+  const alien = dataDir?.alien;
+  if (alien === undefined || process !== undefined || notRunning === undefined) return undefined;
+  const denied = lines.some(
+    ({ host, raw }) => host === name && raw.includes(dataDir?.path ?? alien.path) && /permission denied/.test(raw),
+  );
+  return {
+    certainty: denied ? 'proved' : 'likely',
+    text: t`${alien.path} on ${name} belongs to ${alien.owner}, not to the service user.`,
+    values: { path: dataDir?.path ?? alien.path, file: alien.path },
+  };
+});
+
+/** Of Windows: a folder that only administrators may change, such as one below "Program Files". */
+const WINDOWS_DENIED = /(?:data directory: |\b(?:mkdir|open) )(?:\S+ )*?\S*\\\S*: Access is denied/;
+
+const detectWindowsDenial = inPastedText(({ lines }) => {
+  const denied = lines.filter(
+    ({ raw, isProse }) => isProse !== true && WINDOWS_DENIED.test(raw.replaceAll('\\\\', '\\')),
+  );
+  if (denied.length === 0) return [];
+  return {
+    title: t`Windows does not let etcd write in its data directory`,
+    text: denied.map(quoteLine),
+    lines: denied,
+    instructions: [
+      t`Without --data-dir etcd makes the folder where it was started, and below "Program Files" only administrators may do that. Give it a folder of its own: etcd.exe --data-dir C:\\etcd-data`,
+      t`If the folder must stay, give the account that runs etcd the right to change it (Properties, Security).`,
+    ],
+  };
+});
+
+export const dataDirNotWritable: Cause = {
+  id: 'data-dir-not-writable',
+  family: 'data',
+  title: t`etcd cannot use its data directory: its owner or mode is wrong`,
+  explanation: t`The data directory belongs to another user than the one that etcd runs as. In a container the user’s number counts (Bitnami’s image: 1001). Or a security module forbids it. Releases around 3.4.10 also refuse a directory that others can read.`,
+  confusedWith: {
+    'apparmor-denied': t`If owner and mode are right and the audit log has "avc: denied", SELinux denies the access.`,
+  },
+  patterns: [
+    { match: /without desired (?:file )?permission/, on: 'text', certainty: 'proved' },
+    {
+      match:
+        /cannot (?:access|write to) (?:data|member|WAL) directory: .{0,300}?(?:permission denied|operation not permitted)|cannot (?:open|create|access|touch|remove|change)[^:]{0,30} ['"‘]?[^\s'"]{0,200}etcd[^\s'"]{0,200}['"’]?: (?:Permission denied|Operation not permitted)/i,
+      on: 'text',
+    },
+    {
+      match:
+        /(?:mkdir|open|rename|chmod|unlinkat|remove|stat|lstat|fdatasync|flock) (?<dir>[^\s:"]{1,300}): (?:permission denied|operation not permitted)/,
+      on: 'text',
+      values: ({ groups }) => ({ path: groups?.dir ?? '' }),
+      when: ({ raw }, { 0: text, groups }) =>
+        text.startsWith('mkdir') ||
+        /\.(?:wal|snap|tmp|touch|db)$|\/(?:member|wal|snap|data)(?:\/|$)|\.etcd(?:\/|$)|\/var\/lib\/etcd/.test(
+          groups?.dir ?? '',
+        ) ||
+        /data.?dir|data directory/i.test(raw),
+    },
+  ],
+  checks: [detectWrongUnitUser, detectUnwritableDataDir, detectForeignDataOwner, detectWindowsDenial],
+  ruledOutBy: [folderIsWritable, etcdIsRunning],
+  suggestedBy: { restored: 7, 'disk-lost': 5 },
+  leadsTo: DOWN,
+  instructions: [
+    t`Give the directory to the user that etcd runs as, with mode 0700.`,
+    ifContainer(t`In Kubernetes, use fsGroup for that.`),
+  ],
+  commands: ['sudo chown -R etcd:etcd /var/lib/etcd', 'sudo chmod 0700 /var/lib/etcd'],
+  fixedBy: 'replay',
+  unitDirectives: /^(?:User|Group)$/,
+  remedies: {
+    container: {
+      instructions: t`On the host, give the folder that is mounted there to the container’s user. Bitnami’s image runs as user 1001: sudo chown -R 1001 FOLDER`,
+    },
+    openshift: {
+      instructions: t`OpenShift lets a pod run as a user of its project, and the volume belongs to another one. Give the pod an fsGroup from the range of the project, or let its service account keep the chart’s own user (security context constraint nonroot-v2 or anyuid).`,
+      commands: [({ status }) => status],
+    },
+    pod: {
+      instructions: t`Give the volume to etcd’s user through the pod: fsGroup in the chart’s values (podSecurityContext), or volumePermissions.enabled=true where the storage ignores fsGroup, as NFS and hostPath do.`,
+      commands: [({ status }) => status],
+    },
+  },
+};

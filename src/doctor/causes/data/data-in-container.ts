@@ -1,0 +1,47 @@
+import { t } from '../../../base/language.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Cause, Check } from '../types.ts';
+import { DATA_GONE, findContainerRows } from './shared.ts';
+
+/** "- ./data:/etcd-data", "-v kv:/data", "target: /data" */
+const MOUNTS =
+  /(?:^-\s+|\s-v[= ]?|--volume[= ])["']?[\w./~${}-]+:(?<path>\/[\w./-]+)|\b(?:target|dst|destination)[:=]\s*(?<target>\/[\w./-]+)/gm;
+const DATA_DIR = /(?:--data-dir|ETCD_DATA_DIR)["']?[=: ,]+["']?(?<path>\/[\w./-]+)/;
+const BITNAMI = '/bitnami/etcd';
+
+/** etcd's data in a container that has no volume for it: it is gone with the container. */
+const detectDataInContainer: Check = inPastedText(({ lines }) => {
+  const complaint = lines.find(({ isProse, raw }) => isProse === true && DATA_GONE.test(raw));
+  const rows = findContainerRows(lines);
+  if (complaint === undefined || rows.length === 0) return [];
+  const text = rows.map(({ raw }) => raw.replace(/\\$/, '')).join('\n');
+  const mounted = [...text.matchAll(MOUNTS)].flatMap(({ groups }) => groups?.path ?? groups?.target ?? []);
+  const folder = DATA_DIR.exec(text)?.groups?.path ?? (text.includes('bitnami') ? BITNAMI : undefined);
+  const isKept = folder !== undefined && mounted.some((path) => `${folder}/`.startsWith(`${path.replace(/\/$/, '')}/`));
+  const volume = mounted[0];
+  if (isKept) return [];
+  return {
+    text: [
+      volume === undefined
+        ? t`The container of etcd has no volume.`
+        : t`The container has a volume at ${volume}, but etcd’s data is at ${folder ?? t`its default place, outside of it`}.`,
+      quoteLine(complaint),
+    ],
+    values: { folder: volume ?? folder ?? '/etcd-data' },
+  };
+});
+
+export const dataInContainer: Cause = {
+  id: 'data-in-container',
+  family: 'data',
+  title: t`etcd’s data was in the container itself, and is gone with it`,
+  explanation: t`Whatever a container writes outside of its volumes is removed with the container: by "docker rm", "docker compose down", or when a changed image or setting makes it anew. A restart alone keeps it.`,
+  checks: [detectDataInContainer],
+  instructions: [
+    t`Look for the old container before anything else: if it still exists, its data does, too, and can be copied out.`,
+    t`Give the container a volume at {folder}, and start etcd with --data-dir={folder}. In a compose file: volumes: ["etcd-data:{folder}"], and etcd-data: below the top "volumes:".`,
+  ],
+  commands: ['sudo docker ps -a', 'sudo docker volume ls'],
+  approach: t`Rescue the former data first, then give etcd persistent storage.`,
+};

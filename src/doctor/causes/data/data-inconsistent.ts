@@ -1,0 +1,142 @@
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { alarmIsOff } from '../../checks/contradictions.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { listNamedReleases } from '../../checks/releases.ts';
+import type { Evidence, LogLine } from '../../evidence.ts';
+import { listSentences } from '../../queries.ts';
+import { REPLACE_WITH_PROFILE } from '../remedies.ts';
+import { type Cause, type Check, DOWN, ifOthersHealthy } from '../types.ts';
+import { detectAlarm } from './shared.ts';
+
+const detectInconsistentData = detectAlarm('CORRUPT', ({ name }) => name);
+
+/** etcdctl endpoint hashkv: URL, hash and, since 3.6, revision; as a table with bars. */
+const HASH =
+  /^(?:\| *)?(?<url>(?:https?:\/\/)?[\w.[\]:-]+:\d+)(?:, *| *\| *)(?<hash>\d{6,10})(?:(?:, *| *\| *)(?<revision>\d+))?(?: *\|)?$/;
+const COUNT = /^"?Count"? ?: ?(?<count>\d+)$/;
+
+interface Hash {
+  url: string;
+  hash: string;
+  revision?: string | undefined;
+}
+
+const readHash = ({ raw }: LogLine): Hash | [] => {
+  const { url, hash = '', revision } = HASH.exec(raw)?.groups ?? {};
+  return url === undefined ? [] : { url, hash, revision };
+};
+
+/** @returns the members whose hash is rarer than that of the others, or all */
+function findOdd(hashes: readonly Hash[]): string[] {
+  const count = ({ hash }: Hash): number => hashes.filter((each) => each.hash === hash).length;
+  const most = Math.max(...hashes.map(count));
+  const odd = hashes.filter((each) => count(each) < most);
+  return unique((odd.length > 0 ? odd : hashes).map(({ url }) => url));
+}
+
+const asksEach = ({ lines }: Evidence): boolean =>
+  lines.some(({ raw }) => /--count-only/.test(raw) && /\bfor \w+ in\b|--endpoints/.test(raw));
+
+/** Members that answer the same question differently: hashes and numbers of keys that a text shows side by side. */
+const detectDifferingData: Check = inPastedText((evidence) => {
+  const { lines } = evidence;
+  const hashes = lines.some(({ raw }) => /\bhashkv\b/i.test(raw)) ? lines.flatMap(readHash) : [];
+  const isSameRevision = unique(hashes.flatMap(({ revision }) => revision ?? [])).length < 2;
+  const counted = lines.filter(({ raw }) => COUNT.test(raw));
+  const isHashed = isSameRevision && unique(hashes.map(({ hash }) => hash)).length > 1;
+  const isCounted = asksEach(evidence) && unique(counted.map(({ raw }) => COUNT.exec(raw)?.[1])).length > 1;
+  if (!isHashed && !isCounted) return [];
+  const odd = isHashed ? findOdd(hashes) : [];
+  return {
+    title: t`The members answer differently, so the data of one may be wrong`,
+    text: isHashed
+      ? t`The hash of ${odd.join(', ')} is another one than that of the other members.`
+      : t`The members count different numbers of keys: ${unique(counted.map(({ raw }) => COUNT.exec(raw)?.[1] ?? '')).join(', ')}.`,
+    lines: isHashed ? lines.filter((line) => HASH.test(line.raw)) : counted,
+    instructions: [
+      t`Ask all members at one revision, a little below the newest of "endpoint status": while clients write, hashes and numbers differ by themselves.`,
+      t`If one still differs, its data is wrong, and an upgrade does not repair it. Save a snapshot of a member that agrees with most others. Then the one that differs is replaced: its entry leaves the list, and it is added again with an empty data directory, which it fills from the others.`,
+      t`First bring all members to the newest release of their minor version: 3.5.0 to 3.5.5 could lose changes when they were killed.`,
+    ],
+    commands: [
+      'etcdctl endpoint status --cluster -w table',
+      'etcdctl endpoint hashkv --cluster --rev REVISION',
+      'etcdctl snapshot save backup.db',
+    ],
+  };
+});
+
+const CHANGES =
+  /\bdifferent (?:results?|answers?|values?|data|outputs?|lists?|sets?)\b[^.;]{0,60}\b(?:each|every|depending|time|members?|nodes?|masters?|endpoints?)\b|\b(?:results?|answers?|values?) (?:differs?|changes?) (?:each|every|between|depending)\b|\b(?:deleted|removed|old)\b[^.;]{0,40}\b(?:come|came|comes|appear\w*|re-?appear\w*|show\w*|are) (?:back|again|up again)\b|\bsometimes (?:shows?|returns?|gives?|lists?) (?:the )?(?:old|stale|deleted)\b/i;
+
+/** No output shows it, but the user has seen that the members do not agree. */
+const detectReportedDifference: Check = inPastedText((evidence) => {
+  const { lines } = evidence;
+  const seen = listSentences(evidence).find((each) => CHANGES.test(each));
+  const isAboutEtcd = lines.some(({ raw }) => /\betcd/i.test(raw));
+  if (seen === undefined || !isAboutEtcd) return [];
+  const release = listNamedReleases(lines).find((each) => /^3\.5\.[0-5]$/.test(each));
+  return {
+    title: t`The members may have different data: compare them`,
+    text: [
+      t`You write: "${seen}"`,
+      ...(release === undefined
+        ? []
+        : [t`etcd ${release} has a known fault: members that were killed can lose changes.`]),
+    ],
+    instructions: [
+      t`Compare the hashes of all members at one revision: equal ones mean that the data is the same. Then only the answers of the programs before etcd differ: restart the API servers one after another.`,
+      t`If one hash differs, that member has wrong data, though it calls itself healthy. Save a snapshot of a member that agrees with most others, and keep clients away from the one that differs.`,
+      ifOthersHealthy(
+        t`Remove that one, move its data directory away, and add it again: it copies the data from the others.`,
+      ),
+      t`Bring all members to the newest release of their minor version. That prevents it, and repairs nothing.`,
+    ],
+    commands: [
+      'etcdctl endpoint status --cluster -w json',
+      'etcdctl endpoint hashkv --cluster --rev REVISION',
+      'etcdctl snapshot save backup.db',
+    ],
+  };
+});
+
+export const dataInconsistent: Cause = {
+  id: 'data-inconsistent',
+  family: 'data',
+  title: t`The data of the members differs (alarm CORRUPT)`,
+  explanation: t`The members compare checksums of their data; one differs. It is damaged (disk, memory, a fault of etcd 3.4.20, 3.4.21 or 3.5.0 to 3.5.5) and must not serve.`,
+  patterns: [
+    {
+      match: /required revision is a future revision/,
+      on: 'text',
+      blames: 'nobody',
+      summary: t`A member is behind the others, or an older snapshot was restored while its clients went on.`,
+    },
+    {
+      match:
+        /etcdserver: corrupt cluster|mismatched hashes \d+ and \d+|'s hash \d+ != \S{1,40}'s hash|^hash \d+ at revision \d+ from member|alarm:? ?:?"?CORRUPT|\bCORRUPT\b|found data inconsistency|found hash mismatch|found different hash values from remote peer|same compact revision then hashes must match|(?:revision|compact revision) from follower must be less/,
+      certainty: 'proved',
+      blames: 'nobody',
+    },
+  ],
+  checks: [detectInconsistentData, detectDifferingData, detectReportedDifference],
+  ruledOutBy: [alarmIsOff],
+  suggestedBy: { restored: 5 },
+  leadsTo: DOWN,
+  instructions: [
+    t`Take a snapshot of a good member, and find the one whose hash differs.`,
+    ifOthersHealthy(t`Remove that one, move its data away, add it again; then disarm the alarm.`),
+  ],
+  commands: ['etcdctl endpoint hashkv --cluster -w table', 'etcdctl snapshot save backup.db', 'etcdctl alarm list'],
+  approach: t`Compare the members’ hashes, and replace a member whose data differs.`,
+  remedies: {
+    profile: {
+      instructions: [
+        t`Take a snapshot of a good member, and find the one whose hash differs.`,
+        ifOthersHealthy(t`Put a new member in its place, then disarm the alarm.`),
+      ],
+      commands: [REPLACE_WITH_PROFILE],
+    },
+  },
+};

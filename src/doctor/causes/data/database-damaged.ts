@@ -1,0 +1,191 @@
+import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
+import { etcdIsRunning } from '../../checks/contradictions.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { detectFaultyRelease, listSuspects } from '../../checks/known-faults.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import { namesSystemError } from '../../log/system-errors.ts';
+import { listSentences } from '../../queries.ts';
+import {
+  ADD_MEMBER,
+  MOVE_DATA,
+  REJOIN_REMEDIES,
+  REMOVE_MEMBER,
+  REPLACE_WITH_PROFILE,
+  RESTORE_SNAPSHOT,
+  RESTORE_WITH_PROFILE,
+} from '../remedies.ts';
+import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost } from '../types.ts';
+import { findUpgradeFrom2, IS_BEHIND } from './shared.ts';
+
+const IS_SINGLE =
+  /\b(?:single|one|1|standalone|all-in-one)[- ](?:(?:etcd|control[- ]plane|master|k8s|kubernetes) )?(?:node|member|master|server|instance|host|vm)\b|\bsingle[- ](?:control[- ]plane|etcd)\b|\b(?:only|just) (?:has |this )?(?:one|a single) (?:etcd )?(?:node|member|master|server)\b|\b(?:only|just) this (?:one )?(?:node|member|master)\b|\bminikube\b|\bhome ?lab\b.*\bsingle\b/i;
+const OTHERS =
+  /\b(?:one|1) (?:node|member|master|server|instance|host|vm) (?:of|out of|in|from)\b|\bother (?:nodes?|members?|masters?)\b/i;
+/** The log of changes is damaged; the database beside it is often whole. */
+const LOG_DAMAGED =
+  /walpb: crc mismatch|wal: (?:crc mismatch|file not found|max entry size)|failed to (?:read|repair|open) WAL|WAL error|tocommit\(\d+\) is out of range|failed to recover v3 backend from snapshot|failed to find database snapshot file/;
+
+/** The database itself, so a copy of it may not open either. */
+const DATABASE_DAMAGED =
+  /[Pp]age expected to be|freepages|invalid database|page \d+(?: already freed|: not a meta)|freelist: /;
+
+/** Damaged data of a cluster that has only one member: no other one has a copy. */
+const detectDamagedSingle: Check = inPastedText((evidence) => {
+  const { lines } = evidence;
+  const damaged = lines.filter(({ raw }) => LOG_DAMAGED.test(raw) || DATABASE_DAMAGED.test(raw));
+  const [line] = damaged;
+  const single =
+    listSentences(evidence).find((each) => IS_SINGLE.test(each) && !OTHERS.test(each)) ??
+    // Milvus, Pulsar and others have a single etcd in this mode.
+    lines.find(
+      ({ raw, isOwn }) =>
+        isOwn !== true &&
+        /\b(?:milvus|pulsar|apisix)\b.*\bstandalone\b|\bstandalone\b.*\b(?:milvus|pulsar|apisix)\b/i.test(raw),
+    )?.raw;
+  if (line === undefined || single === undefined) return [];
+  return {
+    title: t`etcd’s data is damaged, and no other member has a copy`,
+    text: [t`You write: "${single}"`, quoteLine(line)],
+    hosts: line.host === undefined ? [] : [line.host],
+    lines: damaged,
+    instructions: [
+      t`Stop etcd, and copy the whole data directory to another place before anything else: all that follows works on the copy.`,
+      DATABASE_DAMAGED.test(line.raw)
+        ? t`Look for another copy: a snapshot, a backup of the machine, an older file in member/snap. Restore the newest one into a new directory. Without any, try the damaged database itself (member/snap/db of the copy): a restore reads it anew, and may get through.`
+        : t`If there is a snapshot that is new enough, restore that into a new directory. Otherwise take the database file of the copy (member/snap/db), which is often whole: it lacks at most the last changes.`,
+      t`For the database of the copy it is "etcdutl snapshot restore COPY/member/snap/db --skip-hash-check --data-dir NEW_DIRECTORY", with the member’s own --name, --initial-cluster and --initial-advertise-peer-urls. Then let etcd use the new directory. Up to etcd 3.4 etcdctl does it in place of etcdutl. Keep the old directory until all is well.`,
+    ],
+    commands: [({ settings }) => settings, 'etcdutl snapshot status COPY/member/snap/db -w table'],
+  };
+});
+
+/** After a power cut the database may be older than the last snapshot of etcd's log, which then needs a file that is not there. */
+const detectDatabaseBehind: Check = inPastedText((evidence) => {
+  const { lines } = evidence;
+  const behind = lines.filter(({ raw }) => IS_BEHIND.test(raw));
+  const [line] = behind;
+  const isOfRelease = detectFaultyRelease(evidence).length > 0 || listSuspects({ lines: behind }, evidence).length > 0;
+  // Some releases say so of sound data.
+  if (line === undefined || isOfRelease || findUpgradeFrom2(lines) !== undefined) return [];
+  return {
+    title: t`The database of this member is older than its log: the last writes did not reach the disk`,
+    text: quoteLine(line),
+    hosts: line.host === undefined ? [] : [line.host],
+    lines: behind,
+    instructions: [
+      t`Leave etcd stopped, and copy its whole data directory before anything else.`,
+      t`With other members: see whether they work. If they do, they have all the data, and this one comes back as a new member with an empty directory.`,
+      t`If it is the only member: take the newest snapshot file. Without one the file member/snap/db of the copy serves instead, with "snapshot restore --skip-hash-check", this member’s own names and a new directory; only the last writes are missing.`,
+    ],
+    commands: ['etcdutl snapshot status /var/lib/etcd/member/snap/db -w table'],
+  };
+});
+
+export const databaseDamaged: Cause = {
+  id: 'database-damaged',
+  family: 'data',
+  title: t`The data of a member is damaged, incomplete or too old`,
+  explanation: t`The log, the database (member/snap/db) or a snapshot was cut off or changed: by a power failure, a full or failing disk, or a copy made while etcd ran. Or the directory was replaced by an older copy, and the leader knows that this member had written more. etcd repairs a torn end of the log by itself; with worse damage it does not start.`,
+  patterns: [
+    {
+      match:
+        /walpb: crc mismatch|crc mismatch|WAL error \(.{1,200}\) cannot be repaired|failed to (?:read WAL, cannot be repaired|repair WAL|open WAL)|wal: (?:file not found|crc mismatch|max entry size|\w{1,40} corrupt|slice bounds|conflicting metadata|snapshot (?:mismatch|not found))|read wal error|open wal error|bad wal name|max entry size limit exceeded/,
+      certainty: 'proved',
+      when: ({ raw }) => !namesSystemError(raw),
+    },
+    // An older copy, or writes that a power cut took away.
+    {
+      match: /tocommit\(\d+\) is out of range|Was the raft log corrupted, truncated, or lost/,
+      certainty: 'proved',
+      title: t`This member’s data is older than what it has confirmed to the others`,
+    },
+    {
+      match:
+        /panic: .{0,80}(?:freepages|\bpage\b)|removed all entries|unexpected leader snapshot from outdated index|state\.commit \d+ is out of range|snapshot index \[?\d+\]? is less than/,
+      certainty: 'proved',
+    },
+    {
+      match: /^(?:read .{0,40})?unexpected EOF$/,
+      on: 'error',
+      certainty: 'possible',
+      when: ({ raw }) => /\bwal\b/i.test(raw),
+    },
+    {
+      match: anyOf([
+        'failed to recover v3 backend from snapshot',
+        /failed to find (?:database snapshot file|\[SNAPSHOT-INDEX\]\.snap\.db)/,
+        /database file \(\S{1,300}\s?.{0,40}\) (?:of the backend is missing|does not match with snapshot)/,
+        /snap: (?:snapshot file doesn't exist|no available snapshot|empty snapshot|crc mismatch)/,
+        'failed to open database',
+        'invalid database',
+        /assertion failed: [Pp]age/,
+        'freelist: ',
+        /page \d+(?: already freed|: not a meta)/,
+        /bolt(?:db)?: /,
+        'bbolt',
+        /couldn't (?:read members|find) .{0,40}backend/,
+        /failed to restore (?:mvcc|v2) store/,
+        'failed to recover from snapshot',
+        'renamed to a broken snap file',
+        'snap file is corrupt',
+        'corrupted snapshot file',
+        'unexpected empty snapshot',
+        /failed to read (?:a |an )?(?:empty )?snap/,
+        'could not repair',
+        'failed to repair',
+        'verification of persisted state failed',
+        'Failed to validate schema',
+        'should never fail',
+        /(?:restore KV|close backend|restore alarms|recovery store|recovered store from snapshot|recovering backend from snapshot) error/,
+        'cannot open database at',
+        /failed to (?:open snapshot backend|close old backend|restore alarm store|find local ID|get members from store|get (?:removed members|cluster version) from store|get snapshot from Raft storage)/,
+        /unexpected (?:committed entry index|number of keys|removal of unknown)/,
+        /snapshot index \[\S{1,20}\] should/,
+        'first index of committed entry',
+        'keyIndex',
+        /range (?:cannot find rev|failed to find revision pair)/,
+        'got different member ID',
+        'nodeID should always be equal',
+        /failed to unmarshal (?:snap|raftpb)/,
+        'Verification failed',
+      ]),
+      when: ({ raw, level }, _match, lines) =>
+        level !== 'info' &&
+        level !== 'debug' &&
+        !namesSystemError(raw) &&
+        !(/snapshot file/.test(raw) && findUpgradeFrom2(lines) !== undefined),
+    },
+  ],
+  checks: [detectDatabaseBehind, detectDamagedSingle],
+  ruledOutBy: [etcdIsRunning],
+  suggestedBy: { downgraded: 4, 'power-cut': 1 },
+  leadsTo: DOWN,
+  instructions: [
+    ifOthersHealthy(
+      t`Remove this member, move its data directory away, add it again and start it with --initial-cluster-state=existing.`,
+    ),
+    ifQuorumLost(t`Restore the newest snapshot (with etcdctl instead of etcdutl up to 3.4).`),
+  ],
+  commands: [REMOVE_MEMBER, MOVE_DATA, ADD_MEMBER, RESTORE_SNAPSHOT],
+  approach: t`Keep the data directory. Depending on etcd’s version and the other members, upgrade, replace or restore this one.`,
+  remedies: {
+    ...REJOIN_REMEDIES,
+    profile: {
+      instructions: [
+        ifOthersHealthy(
+          t`Put a new member in its place: it copies the data from the others, and the damaged data is moved aside.`,
+        ),
+        ifQuorumLost(t`If too few other members can be started, restore the newest snapshot.`),
+      ],
+      commands: [REPLACE_WITH_PROFILE, RESTORE_WITH_PROFILE],
+    },
+    minikube: {
+      instructions: [
+        t`minikube has a single etcd, inside its machine or container, and no second copy of the data. If nothing in the cluster is needed, make it anew: "minikube delete", then "minikube start". Everything in it is lost.`,
+        t`If something is needed, copy the directory first, and try newer releases of etcd on the copy.`,
+      ],
+      commands: ['minikube ssh -- sudo ls -la /var/lib/minikube/etcd/member', 'minikube logs --file=minikube.log'],
+    },
+  },
+};

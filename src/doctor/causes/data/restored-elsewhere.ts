@@ -1,0 +1,126 @@
+import { t } from '../../../base/language.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine, MemberEvidence } from '../../evidence.ts';
+import { getSettingValue, parseInitialCluster } from '../../queries.ts';
+import type { Cause, Check, Remedy } from '../types.ts';
+import { RESTORES } from './shared.ts';
+
+/** Later releases add a sentence about the same command. */
+const findTyped = (lines: readonly LogLine[]): string =>
+  lines.findLast(({ raw }) => RESTORES.test(raw) && !/\bDeprecated\b|^#? ?Running/.test(raw))?.raw ?? '';
+
+const trim = (path: string): string => path.replace(/(?<=.)\/+$/, '');
+
+/** What a command in a container writes stays there, unless it is a mounted folder. */
+const IN_CONTAINER = /\b(?:docker|podman|nerdctl) (?:run|exec)\b|\bkubectl\b.* exec\b|\bcrictl exec\b/;
+const MOUNTS = /\s(?:-v|--volume)[= ]["']?(?<host>[^\s:"']+):(?<inside>\/[^\s:"']*)/g;
+/** The same command puts the folder in its place. */
+const MOVES = /\bsnapshot restore\b.*[;&]\s*(?:sudo )?(?:mv|cp|rsync)\s/;
+
+interface Target {
+  /** On the host, if the folder is there. */
+  path: string;
+  isLeftInContainer: boolean;
+}
+
+/** Last folder that a typed restore wrote to. */
+function findTarget(lines: readonly LogLine[]): Target | undefined {
+  const typed = findTyped(lines);
+  // Without the flag it writes beside the file, or wherever the user was.
+  const usual = /\bsnapshot restore\b(?!.*(?:--data-dir|\\$|--help))/.test(typed)
+    ? `${/--name[= ]["']?([\w.-]+)/.exec(typed)?.[1] ?? 'default'}.etcd`
+    : undefined;
+  const path = /--data-dir[= ]["']?(\/[\w./-]+)/.exec(typed)?.[1] ?? usual;
+  if (path === undefined || MOVES.test(typed)) return undefined;
+  if (!IN_CONTAINER.test(typed)) return { path: trim(path), isLeftInContainer: false };
+  const written = trim(path.replace(/^(?!\/)/, '/'));
+  for (const { groups: { host = '', inside = '' } = {} } of typed.matchAll(MOUNTS))
+    if (`${written}/`.startsWith(`${trim(inside)}/`))
+      return { path: trim(host) + written.slice(trim(inside).length), isLeftInContainer: false };
+  return { path: written, isLeftInContainer: true };
+}
+
+/** The whole way for as many members as the cluster has. */
+function restoreAgain(member: MemberEvidence | undefined): Remedy {
+  const list = member === undefined ? [] : parseInitialCluster(member);
+  const pairs = list.map(({ name, url }) => `${name}=${url}`).join(',');
+  return {
+    instructions: [
+      t`The command ran in a container and wrote into its file system, so the result is not on the host. Do it again with a folder of the host that is mounted there (-v), and name that one in --data-dir.`,
+      ...(list.length > 1
+        ? [
+            t`The cluster has ${list.length} members: stop etcd on all of them first (with kubeadm move its manifest out of /etc/kubernetes/manifests). Restore the same file on each, with its own --name and --initial-advertise-peer-urls, and on all with --initial-cluster ${pairs}.`,
+          ]
+        : [t`Stop etcd first, and give the restore its --name, --initial-cluster and --initial-advertise-peer-urls.`]),
+      t`Then rename the old data directory (keep it), put the restored one in its place, and start etcd again on all members.`,
+    ],
+    commands: [({ settings }) => settings],
+  };
+}
+
+/** Mounted folders count: a container has them under another path. */
+const detectOtherFolder: Check = (evidence) => {
+  const { lines, members, told = [] } = evidence;
+  const { path: target, isLeftInContainer } = findTarget(lines) ?? {};
+  const used = members.map((member) => trim(getSettingValue(member, 'data-dir'))).filter((path) => path !== '');
+  const isNamed = lines.some(
+    ({ raw }) =>
+      !/\brestor/.test(raw) &&
+      target !== undefined &&
+      new RegExp(`${target.replaceAll('.', '\\.')}(?![\\w-])`).test(raw),
+  );
+  const isWrong = told.some(({ event }) => event === 'complains');
+  const [path, ...others] = new Set(used);
+  if (target === undefined || path === undefined || others.length > 0 || isNamed || !isWrong) return [];
+  if (path === target || target.startsWith(`${path}/`)) return [];
+  return {
+    text: t`The snapshot was restored into ${target}, and etcd’s data directory is ${path}.`,
+    values: { path: target },
+    ...(isLeftInContainer && {
+      title: t`The snapshot was restored inside a container, and etcd does not use that folder`,
+      ...restoreAgain(members.find((member) => parseInitialCluster(member).length > 0)),
+    }),
+  };
+};
+
+const MOUNTED = /^(?:- )?(?:path|mountPath): *["']?(?<path>\/[\w./-]+)/;
+
+/** In a pod --data-dir names a folder of the container. A new one there is empty unless a volume has it. */
+const detectUnmountedFolder: Check = inPastedText(({ lines }) => {
+  const target = findTarget(lines)?.path;
+  const set = lines.find(
+    ({ raw }) => !RESTORES.test(raw) && target !== undefined && /--data-dir=(\/[\w./-]+)/.exec(raw)?.[1] === target,
+  );
+  const mounted = lines.flatMap(({ raw }) => MOUNTED.exec(raw)?.groups?.path ?? []).map(trim);
+  const former = mounted.find((path) => /etcd/.test(path) && !path.includes('pki'));
+  if (target === undefined || set === undefined || former === undefined) return [];
+  if (mounted.some((path) => `${target}/`.startsWith(`${path}/`))) return [];
+  return {
+    title: t`The pod of etcd does not have the restored folder, so it began with an empty one`,
+    text: [
+      quoteLine(set),
+      t`The snapshot was restored into ${target} on the host, and the pod’s volume is still ${former}.`,
+    ],
+    values: { path: target },
+    instructions: [
+      t`Nothing is lost: the restored data is in ${target} on the host. In etcd’s manifest write ${target} as the path below hostPath, and set --data-dir back to the folder that mountPath has (${former}).`,
+      t`The kubelet starts etcd anew. Once it answers, restart the controller manager, the scheduler and the kubelets: they remember newer revisions.`,
+    ],
+    commands: [
+      `sudo ls -la ${target}/member`,
+      'sudo grep -n -A3 -e hostPath -e mountPath -e data-dir /etc/kubernetes/manifests/etcd.yaml',
+    ],
+  };
+});
+
+export const restoredElsewhere: Cause = {
+  id: 'restored-elsewhere',
+  family: 'data',
+  title: t`etcd does not use the folder that the snapshot was restored into`,
+  explanation: t`A restore writes into the folder that it is given. etcd reads the one of its --data-dir; in a container that is a folder of the host only where it is mounted.`,
+  checks: [detectOtherFolder, detectUnmountedFolder],
+  suggestedBy: { restored: 2 },
+  instructions: t`Let --data-dir name the restored folder. In a manifest change the volume’s hostPath, and leave --data-dir as it is.`,
+  approach: t`Put the restored data where etcd finds it.`,
+};

@@ -1,0 +1,59 @@
+import { t } from '../../../base/language.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Cause, Check } from '../types.ts';
+
+const REFUSED = /required revision is a future revision/;
+/** "etcdctl compact 342", "etcdctl get a --rev=342" */
+const TYPED = /\betcdctl\b.*?(?:\bcompact(?:ion)? +|--rev[= ])(?<revision>\d+)/;
+/** Cells of the table of "endpoint status", or of its plain rows. */
+const splitRow = (row: string): string[] => row.split(row.includes('|') ? '|' : ', ').map((cell) => cell.trim());
+const PLAIN_STATUS =
+  /^\S+:\d+, [0-9a-f]{8,16}, \d+\.\d+\.\d+, .*?(?:true|false), (?:(?:true|false), )?\d+, (?<index>\d+)\b/;
+
+function listRaftIndexes(rows: readonly string[]): string[] {
+  const column = splitRow(rows.find((row) => /\| *raft index *\|/i.test(row))?.toLowerCase() ?? '').indexOf(
+    'raft index',
+  );
+  return rows.flatMap(
+    (row) => (row.startsWith('|') ? splitRow(row)[column] : PLAIN_STATUS.exec(row)?.groups?.index) ?? [],
+  );
+}
+
+/** A command names a revision that etcd does not have yet, often another number of the table above it. */
+const detectLaterRevision: Check = inPastedText(({ lines }) => {
+  const refused = lines.filter(({ raw }) => REFUSED.test(raw));
+  const typed = lines.find(({ raw }) => TYPED.test(raw));
+  const revision = TYPED.exec(typed?.raw ?? '')?.groups?.revision;
+  if (refused.length === 0 || typed === undefined || revision === undefined) return [];
+  const isRaftIndex = listRaftIndexes(lines.map(({ raw }) => raw)).includes(revision);
+  return {
+    ...(isRaftIndex && { title: t`{revision} is the raft index, and no revision` }),
+    text: [
+      ...(isRaftIndex
+        ? [
+            t`The table has ${revision} as RAFT INDEX. That counts every entry of the log, also those that change no key.`,
+          ]
+        : []),
+      quoteLine(typed),
+    ],
+    isDecisive: true,
+    values: { revision },
+    lines: refused,
+  };
+});
+
+export const revisionTooLate: Cause = {
+  id: 'revision-too-late',
+  family: 'data',
+  title: t`The command names revision {revision}, and etcd has not come to it yet`,
+  explanation: t`Each change of a key counts the revision up by one. The raft index and the raft term are other numbers, and mostly higher or lower ones. etcd refuses a command with a revision that does not exist yet, and nothing happens.`,
+  checks: [detectLaterRevision],
+  instructions: [
+    t`Take the number behind "revision" in the JSON output of "endpoint status": the table does not have it. "etcdctl compact" with that number drops all older revisions.`,
+    t`That makes room within the database, and the file stays as large. Only "etcdctl defrag" makes it smaller: one member after another, because each stands still meanwhile. Automatic compaction does not do it either.`,
+    t`If the alarm NOSPACE was raised, writes work again after "etcdctl alarm disarm".`,
+  ],
+  commands: ['etcdctl endpoint status -w json', 'etcdctl alarm list'],
+  approach: t`Compact to the current revision, defragment one member at a time, then disarm any alarm.`,
+};

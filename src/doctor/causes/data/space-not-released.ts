@@ -1,0 +1,40 @@
+import { t } from '../../../base/language.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { listSentences } from '../../queries.ts';
+import type { Cause, Check } from '../types.ts';
+
+const SIZE = /\b\d+(?:[.,]\d+)? ?(?:[MG]i?B?)\b/i;
+const ABOUT_FILE = /\b(?:db|database|etcd|file|disk|dbsize|size)\b/i;
+/** Old revisions are gone, or little is in use. */
+const IS_COMPACTED = /\bcompact\w*|in[ _]use|\bdeleted\b|\bfree pages?\b/i;
+const STAYS =
+  /\b(?:still|although|despite|even (?:after|though)|does(?: not|n['’]t) (?:\w+ )?(?:shrink|decrease|drop|go down|reduce|free|release)|not (?:shrinking|decreasing|released|reclaimed|freed)|free the space|keeps growing|same size|never shrinks)\b/i;
+
+/** A database whose file stays large although little of it is used. */
+const detectFreeSpace: Check = inPastedText((evidence) => {
+  const { lines } = evidence;
+  const sentences = listSentences(evidence);
+  const sized = sentences.find((each) => SIZE.test(each) && ABOUT_FILE.test(each));
+  const isTold = sentences.some((each) => IS_COMPACTED.test(each)) && sentences.some((each) => STAYS.test(each));
+  const isOther = lines.some(
+    ({ raw, isOwn }) =>
+      /space exceeded|NOSPACE/.test(raw) || (isOwn === true && /panic|fatal|x509|no space left/.test(raw)),
+  );
+  if (sized === undefined || !isTold || isOther) return [];
+  return { text: t`You write: "${sized}"` };
+});
+
+export const spaceNotReleased: Cause = {
+  id: 'space-not-released',
+  family: 'data',
+  title: t`The database file has free space in it, which only "defrag" gives back`,
+  explanation: t`Deleted keys and old revisions leave free pages in the file after a compaction. etcd writes into them again, so the file does not grow, but it never gets smaller by itself. The quota counts the whole file.`,
+  checks: [detectFreeSpace],
+  instructions: [
+    t`Compare "dbSize" with "dbSizeInUse" in the JSON output: the difference is free.`,
+    t`Defragment one member after another, the leader last: a member does not answer meanwhile. In a cluster of one that is a short outage.`,
+    t`If dbSizeInUse is large, too, something writes much or keeps many keys: count them by prefix.`,
+  ],
+  commands: ['etcdctl endpoint status -w json', 'etcdctl --command-timeout=5m --endpoints=https://ADDRESS:2379 defrag'],
+  approach: t`Compact to the current revision, defragment one member at a time, then disarm any alarm.`,
+};

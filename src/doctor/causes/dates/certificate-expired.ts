@@ -1,0 +1,157 @@
+import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
+import { isScraping, listRefusedClients } from '../../checks/client-tls.ts';
+import { certificateIsValid } from '../../checks/contradictions.ts';
+import { checkHandshakes } from '../../checks/handshake-causes.ts';
+import { describeCertificate, isShownAlone } from '../../checks/printed-certificates.ts';
+import { findSupportRank } from '../../context/support.ts';
+import type { Evidence } from '../../evidence.ts';
+import { listPlatforms } from '../../fix/platform.ts';
+import type { PrintedCertificate } from '../../printed/types.ts';
+import { formatTime } from '../../queries.ts';
+import { wrongCa } from '../trust/wrong-ca.ts';
+import type { Cause, Check, Suspicion } from '../types.ts';
+import { buildDatePattern, DATE_WITHOUT_TIMES } from './shared.ts';
+
+/** A log has the certificates that its host refuses, and these are never its own. */
+const OF_REMOTES = t`Renew the certificates of {remotes}: those are the ones that are refused.`;
+
+/** A file that was printed again on the same host may have been renewed in between. */
+const listNewestDates = ({ printed = [] }: Evidence): PrintedCertificate[] =>
+  printed.flatMap(({ host, certificates = [] }, index) => {
+    const later = printed.slice(index + 1).filter((each) => each.host === host);
+    const again = later.flatMap((each) => each.certificates ?? []).filter(({ notAfter }) => notAfter !== undefined);
+    return certificates.filter(({ path }) => path === undefined || !again.some((each) => each.path === path));
+  });
+
+/** Judged by the newest time in the text. A certificate alone was printed today. */
+const detectPrintedExpiry: Check = (evidence) => {
+  const isDated = evidence.lines.some(({ at }) => at !== undefined);
+  if (!isDated && !isShownAlone(evidence)) return [];
+  return listNewestDates(evidence).flatMap((certificate) =>
+    certificate.notAfter !== undefined && certificate.notAfter < evidence.at
+      ? {
+          text: t`${describeCertificate(certificate)} was valid until ${formatTime(certificate.notAfter)}.`,
+          ...(certificate.path !== undefined && { values: { file: certificate.path } }),
+        }
+      : [],
+  );
+};
+
+const API_SERVER = /\b(?:kube-?)?api-?server\b|\/registry \[https:|--etcd-servers\b/i;
+
+const PKI = '/etc/kubernetes/pki';
+
+/** Set up by hand, it has its files elsewhere; and in a new cluster none has expired. */
+const IS_OTHER =
+  /--etcd-certfile[= ](?!\/etc\/kubernetes\/pki\/)|\/var\/lib\/kubernetes\/|\bthe hard way\b|\b(?:kubeadm init|first install|new cluster|fresh|setting up|set up|trying to install)\b/i;
+
+/** kubeadm makes this certificate for a year. Other tools keep it elsewhere. */
+const isOfKubeadm = (evidence: Evidence): boolean =>
+  (evidence.manager === undefined || evidence.manager.kind === 'static-pod') &&
+  listPlatforms(evidence).length === 0 &&
+  !evidence.lines.some(({ raw }) => IS_OTHER.test(raw));
+
+const OF_API_SERVER: Suspicion = {
+  title: t`The API server’s client certificate for etcd has expired`,
+  evidence: t`The API server is a client of etcd. kubeadm makes its certificate for a year.`,
+  remedy: {
+    instructions: [
+      t`Renew it and restart the API server, on each control-plane host.`,
+      t`To restart it, move kube-apiserver.yaml out of /etc/kubernetes/manifests for 20 seconds, and back.`,
+    ],
+    commands: [
+      `sudo openssl x509 -in ${PKI}/apiserver-etcd-client.crt -noout -dates -issuer`,
+      'sudo kubeadm certs renew apiserver-etcd-client',
+    ],
+  },
+};
+
+function suspectApiServer(evidence: Evidence): Suspicion | undefined {
+  const refused = listRefusedClients(evidence);
+  if (refused.length === 0 || refused.some(isScraping) || !isOfKubeadm(evidence)) return undefined;
+  // Another CA is likelier after a change of certificates.
+  if (findSupportRank(wrongCa, evidence) !== undefined) return undefined;
+  return evidence.lines.some(({ raw }) => API_SERVER.test(raw)) ? OF_API_SERVER : undefined;
+}
+
+export const certificateExpired: Cause = {
+  id: 'certificate-expired',
+  family: 'dates',
+  title: t`A certificate has expired`,
+  explanation: t`Both sides refuse a certificate after its last day. If the clock of the side that refuses is right, a new certificate is needed. The expired certificate may also be a CA above it, because the message is the same.`,
+  confusedWith: {
+    'clock-wrong': t`Compare the clock of the host that printed the line (its "current time", if the line has one) with the real time. If they differ, that clock is wrong.`,
+    'ca-expired': t`Compare notAfter of the certificate and of its CAs. That shows which one has expired.`,
+  },
+  patterns: [
+    buildDatePattern('after', { instructions: ['…', OF_REMOTES] }),
+    { match: DATE_WITHOUT_TIMES, on: 'text', certainty: 'possible', blames: 'other', instructions: ['…', OF_REMOTES] },
+    {
+      match: anyCaseOf([
+        /certificate has expired(?! or)/,
+        'ERR_CERT_DATE_INVALID',
+        /UTC +<invalid>/,
+        'CertificateExpired',
+        /invalid peer certificate: (?:certificate )?expired/,
+        'SEC_ERROR_EXPIRED_CERTIFICATE',
+        'CERT_E_EXPIRED',
+        'SEC_E_CERT_EXPIRED',
+        /bad_cert,\s?cert_expired/,
+        'certificate chain uses expired',
+        'timestamp check failed',
+        /\bCertExpired\b/,
+        'CERT_HAS_EXPIRED',
+        'verify error:num=10:',
+        'error 10 at 0 depth',
+      ]),
+      blames: 'other',
+    },
+  ],
+  checks: [checkHandshakes, detectPrintedExpiry],
+  ruledOutBy: [certificateIsValid],
+  blocksRequests: true,
+  suggestedByClient: suspectApiServer,
+  instructions: [
+    t`Issue the certificate again and install it; etcd uses a renewed server or peer pair from the next handshake on, without a restart.`,
+    t`With a profile: certs renew. Without one: the tool that issued it (kubeadm certs renew, cfssl, openssl, Vault).`,
+  ],
+  commands: ['etcd-wizard certs renew PROFILE', 'openssl x509 -in {file} -noout -subject -dates'],
+  fixedBy: 'renew',
+  remedies: {
+    k3s: {
+      instructions: t`On one server after another: stop the service, run "k3s certificate rotate" (RKE2: "rke2 certificate rotate"), and start it again.`,
+    },
+    'static-pod': {
+      instructions: [
+        t`kubeadm made them, for a year. Renew them on each control-plane host whose certificate is refused, then restart its static pods: move the manifests out of /etc/kubernetes/manifests for 20 seconds, and back. An upgrade with kubeadm renews them, too.`,
+        t`Before Kubernetes 1.20 the command is "kubeadm alpha certs".`,
+      ],
+      commands: ['sudo kubeadm certs check-expiration', 'sudo kubeadm certs renew all'],
+    },
+    'etcd-manager': {
+      instructions: t`etcd-manager of kOps makes them, for a year. Before 3.0.20200428 (kOps 1.15.3, 1.16.2) it does not renew them: upgrade kOps, and replace all control-plane hosts in turn, not only the one whose log has this.`,
+      commands: [
+        'sudo find /mnt -name me.crt -print -exec openssl x509 -enddate -noout -in {} \\;',
+        'kops update cluster --yes',
+        'kops rolling-update cluster --instance-group-roles=Master --cloudonly',
+      ],
+    },
+    rke: {
+      instructions: t`RKE made them. It renews all of them at once, and restarts what uses them.`,
+      commands: ['rke cert rotate --config cluster.yml'],
+    },
+    microk8s: {
+      instructions: t`MicroK8s made it, and renews it from its own CA.`,
+      commands: ['sudo microk8s refresh-certs -c', 'sudo microk8s refresh-certs -e server.crt'],
+    },
+    pod: {
+      instructions: t`Put a new certificate into the secret that the pod mounts, or let cert-manager or the chart do it, then restart the pods one by one.`,
+      commands: ['kubectl get secrets', ({ status }) => status],
+    },
+    container: {
+      instructions: t`Issue it again, and put it into the folder of the host that the container mounts. etcd uses it from the next connection on; a container that mounts the single file has to be made again.`,
+      commands: [({ settings }) => settings],
+    },
+  },
+};

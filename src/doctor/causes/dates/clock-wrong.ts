@@ -1,0 +1,133 @@
+import { t } from '../../../base/language.ts';
+import { getValidity } from '../../../pki/expiry.ts';
+import { collectClocks, formatDuration, getHostClockError, getTrueTime } from '../../checks/clocks.ts';
+import { checkHandshakes } from '../../checks/handshake-causes.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { findRefusedDials } from '../../checks/trust.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine } from '../../evidence.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import { CLIENT, findMember, formatSide, formatTime } from '../../queries.ts';
+import type { Cause, Check, Remedy } from '../types.ts';
+import { DATE_ERROR, isAbsurdTime } from './shared.ts';
+
+/** A member compares its clock with that of each peer. */
+const DRIFT = /found high clock drift|the clock difference against peer \S+ is too high|clock (?:skew|drift)/i;
+const hasErrors = judgeOnce((lines) => lines.some(({ error }) => error !== ''));
+
+/** More than the error of any HTTP date: such a clock is wrong even if all certificates are still valid. */
+const ABSURD_MS = 300_000;
+
+/** TLS alert 45 (RFC 8446, 6.2), which Go also sends for a certificate that is not yet valid. */
+const EXPIRED = 45;
+
+/**
+ * A member refuses a certificate by its dates that is valid by our clock. If nothing else is known of its clock, that clock is
+ * wrong.
+ */
+const detectRefusalByDates: Check = (evidence) =>
+  findRefusedDials(evidence).flatMap((dial) => {
+    const { certificate } = evidence.client ?? {};
+    const [leaf] = certificate?.certificates ?? [];
+    const now = getTrueTime(evidence);
+    if (dial.alert !== EXPIRED || leaf === undefined || getValidity(leaf, now) !== 'valid') return [];
+    if (findMember(evidence, dial.to)?.clock !== undefined) return [];
+    return {
+      certainty: 'likely',
+      hosts: [dial.to],
+      text: t`${dial.url} refuses ${certificate?.path} by its dates (alert ${EXPIRED}), although it is valid from ${formatTime(leaf.notBefore)} to ${formatTime(leaf.notAfter)} and the time here is ${formatTime(now)}.`,
+    };
+  });
+
+/** Clocks that drift apart: etcd warns from one second on. */
+const detectClockDrift: Check = (evidence) =>
+  collectClocks(evidence).flatMap(({ host, synchronised }) => {
+    const off = getHostClockError(evidence, host);
+    if (host === CLIENT || off === 0) return [];
+    const kept = synchronised === false ? t`, and no time service corrects it` : '';
+    return {
+      certainty: Math.abs(off) >= ABSURD_MS ? 'proved' : 'likely',
+      hosts: [host],
+      text: t`The clock of ${formatSide(host)} is ${formatDuration(off)} ${off > 0 ? t`ahead` : t`behind`}${kept}; etcd warns from 1 s on.`,
+    };
+  });
+
+/** Seconds from which leases and elections suffer. */
+const WRONG_SECONDS = 2;
+const NTP_OFFSET = /\bSystem time *: (?<seconds>[\d.]+) seconds (?<way>slow|fast) of NTP time/;
+
+/** In the words of a user. */
+const SAYS_WRONG =
+  /\b(?:clocks?|time|date)\b(?! ?-?out).{0,40}\b(?:behind|ahead|in the (?:past|future)|out of sync|not in sync|drift\w*|(?:hours?|minutes?|days?) (?:off|late|slow|fast))\b/i;
+const SET_CLOCK: Remedy = {
+  instructions: [
+    t`Set the clock at once, instead of letting it drift slowly into place. If it is wrong by whole hours, the hardware clock has local time: let it have UTC.`,
+    t`A laptop’s virtual machine or WSL falls behind while the computer sleeps: set the clock after that ("hwclock -s" in WSL), or restart it ("wsl --shutdown").`,
+  ],
+  commands: ['date -u', 'sudo chronyc makestep', 'timedatectl'],
+};
+
+/** Without a clock that runs on, a host has an old date after a power cut. */
+const LOSES_TIME = /\bpower (?:cut|outage|failure|loss)\b|\blost power\b|\braspberry\b|\brpi\d?\b|\bpi@|\braspbian\b/i;
+const DAY_MS = 86_400_000;
+
+const isFarBehind = ({ raw }: LogLine): boolean => {
+  const { now = '', start = '' } = /current time (?<now>\S+) is before (?<start>\S+)/.exec(raw)?.groups ?? {};
+  return Date.parse(start) - Date.parse(now) > DAY_MS;
+};
+
+const detectPrintedClockError = inPastedText(({ lines }) => {
+  const measured = lines.find(({ raw }) => Number(NTP_OFFSET.exec(raw)?.groups?.seconds) >= WRONG_SECONDS);
+  const { seconds = '' } = NTP_OFFSET.exec(measured?.raw ?? '')?.groups ?? {};
+  if (measured !== undefined)
+    return {
+      title: t`The clock of a host is wrong by ${formatDuration(Number(seconds) * 1000)}`,
+      text: quoteLine(measured),
+      lines: [measured],
+      ...SET_CLOCK,
+    };
+  const behind = lines.filter(isFarBehind);
+  if (behind.length > 0 && lines.some(({ raw }) => LOSES_TIME.test(raw)))
+    return {
+      text: behind.map(quoteLine),
+      hosts: behind.flatMap(({ host }) => host ?? []).slice(0, 1),
+      lines: behind,
+      ...SET_CLOCK,
+    };
+  const said = lines.find(({ raw, isProse }) => isProse === true && SAYS_WRONG.test(raw));
+  return said === undefined ? [] : { text: quoteLine(said), lines: [said], ...SET_CLOCK };
+});
+
+export const clockWrong: Cause = {
+  id: 'clock-wrong',
+  family: 'dates',
+  title: t`The clock of a host is wrong`,
+  explanation: t`A Raspberry Pi has no clock that runs without power. Until it has asked a time server it has an old date, and every certificate looks not yet valid. Virtual machines that were paused have the same trouble. The certificates are fine; the clock has to be set, and kept right.`,
+  confusedWith: {
+    'certificate-not-yet-valid': t`If the current time in the line is the real time, the clock is right and the certificate is not valid yet.`,
+  },
+  patterns: [
+    {
+      match: DATE_ERROR,
+      on: 'text',
+      certainty: 'proved',
+      summary: t`HOST has the time $1, so every certificate looks not yet valid there.`,
+      when: (_line, { groups }) => groups?.order === 'before' && isAbsurdTime(groups.now),
+    },
+    { match: DRIFT, on: 'text', blames: 'nobody', when: (_line, _match, lines) => !hasErrors(lines) },
+    // etcd itself does not need exact clocks: next to errors, clock drift is rarely their cause.
+    {
+      match: DRIFT,
+      on: 'text',
+      certainty: 'possible',
+      blames: 'nobody',
+      when: (_line, _match, lines) => hasErrors(lines),
+    },
+  ],
+  checks: [checkHandshakes, detectRefusalByDates, detectClockDrift, detectPrintedClockError],
+  suggestedBy: { rebooted: 3, 'power-cut': 3 },
+  leadsTo: ['certificate-not-yet-valid', 'certificate-expired'],
+  instructions: t`Set the clock and let a time service keep it right: chrony, systemd-timesyncd, or ntpd on Alpine. On a Pi it has to run before etcd.`,
+  commands: ['date -u', 'sudo timedatectl set-ntp true', 'timedatectl timesync-status'],
+  fixedBy: 'clock',
+};

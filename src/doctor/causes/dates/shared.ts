@@ -1,0 +1,25 @@
+import type { Pattern } from '../types.ts';
+
+/** Go prints the clock of the side that refuses, and the limit that it compared with. */
+export const DATE_ERROR =
+  /certificate has expired or is not yet valid(?:: current time (?<now>\S+) is (?<order>after|before) (?<limit>\S+?))?(?=["\s),]|$)/;
+
+/** Go up to 1.13 prints no times, and a terminal may have cut them off. */
+export const DATE_WITHOUT_TIMES =
+  /certificate has expired or is not yet valid(?!: current time \S+ is (?:after|before))/;
+
+/**
+ * Clocks before this date are wrong, because clusters are younger: a Pi without a battery clock boots into 1970 or the date of
+ * its image.
+ */
+const LONG_AGO = Date.UTC(2016, 0, 1);
+
+export const buildDatePattern = (order: 'after' | 'before', rule: Omit<Pattern, 'match'>): Pattern => ({
+  match: DATE_ERROR,
+  on: 'text',
+  blames: 'other',
+  ...rule,
+  when: (line, match, lines) =>
+    match.groups?.order === order && !isAbsurdTime(match.groups.now) && (rule.when?.(line, match, lines) ?? true),
+});
+export const isAbsurdTime = (now: string | undefined): boolean => now !== undefined && Date.parse(now) < LONG_AGO;

@@ -1,0 +1,51 @@
+import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
+import { chainIsVerified, endedEtcdIsRunning, refusingMemberIsHealthy } from '../../checks/contradictions.ts';
+import { checkFiles } from '../../checks/files.ts';
+import { isRefusedGateway } from '../../checks/refused-usage.ts';
+import { ifText } from '../../log/whole-text.ts';
+import type { Cause } from '../types.ts';
+
+export const caFileEmpty: Cause = {
+  id: 'ca-file-empty',
+  family: 'file',
+  title: t`A CA file holds no readable certificate, so no certificate is trusted`,
+  explanation: t`etcd reports no error when it finds no certificate in its CA file (the file is empty or binary, BEGIN and END are missing, or two blocks share a line). It starts, trusts no CA, and refuses every certificate as signed by an unknown authority.`,
+  confusedWith: { 'wrong-ca': t`If openssl s_client lists the name of a CA, the file holds a CA, but another one.` },
+  patterns: [
+    {
+      match: anyCaseOf([
+        'error setting certificate verify locations',
+        'error adding trust anchors',
+        /unable to load (?:root|CA) certificates/,
+        /failed to parse (?:root|CA) certificate/,
+        /no certificates? found in (?:the )?CA/,
+        'Could not load any root certificate',
+        'trustAnchors parameter must be non-empty',
+        /could not parse (?:any )?(?:CA|root) cert/,
+        'x509: no certificate',
+        'NO_CERTIFICATE_OR_CRL_FOUND',
+        'curl: (77)',
+      ]),
+    },
+    {
+      match: /^x509: certificate signed by unknown authority(?! \(p)/,
+      on: 'error',
+      certainty: 'possible',
+      when: (line, _match, lines) => line.side === 'acceptor' && !isRefusedGateway(line, lines),
+    },
+    {
+      match: /No client certificate CA names sent/,
+      certainty: 'possible',
+      blames: 'nobody',
+      // If the handshake did not get that far, the server sent nothing at all.
+      when: ifText((lines) => !lines.some(({ raw }) => /no peer certificate available/.test(raw))),
+    },
+  ],
+  checks: [checkFiles],
+  ruledOutBy: [chainIsVerified, refusingMemberIsHealthy, endedEtcdIsRunning],
+  leadsTo: ['wrong-ca'],
+  instructions: t`Put the CA in PEM form in place, each block on lines of its own, then restart the members one by one: etcd reads its CA file only at its start.`,
+  commands: ['openssl crl2pkcs7 -nocrl -certfile {file} | openssl pkcs7 -print_certs -noout'],
+  fixedBy: 'replay',
+};

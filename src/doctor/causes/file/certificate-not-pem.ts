@@ -1,0 +1,50 @@
+import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
+import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { checkFiles } from '../../checks/files.ts';
+import { checkHandshakes } from '../../checks/handshake-causes.ts';
+import { type Cause, DOWN } from '../types.ts';
+
+export const certificateNotPem: Cause = {
+  id: 'certificate-not-pem',
+  family: 'file',
+  title: t`A certificate or key file holds nothing that Go can read`,
+  explanation: t`Go looks for a block between BEGIN CERTIFICATE and END CERTIFICATE, or BEGIN … PRIVATE KEY. The file is empty, binary (DER, PKCS#12 or PFX), cut off, indented as in YAML, or starts with another label (TRUSTED CERTIFICATE). Or the block is there, but its content is none: base64 was applied twice, an error page was saved in place of the certificate, the bytes are damaged, or the certificate breaks a rule that newer Go versions enforce (for example, a negative serial number).`,
+  patterns: [
+    {
+      match: /tls: failed to find (?:any PEM data in (?:certificate|key) input|(?:certificate|key) PEM data$)/,
+      on: 'text',
+      certainty: 'proved',
+    },
+    {
+      match: /in certificate input after skipping PEM blocks of the following types: \[(?:TRUSTED|X509) CERTIFICATE\b/,
+      on: 'text',
+      certainty: 'proved',
+    },
+    {
+      match: anyOf([
+        /x509: (?:malformed (?!(?:tbs )?crl|reasonCode)|negative serial number|invalid (?!signature|private|\w+ private|elliptic|CRL\b(?! dist)|crl|MaxPathLen|simple)|trailing data(?! after CRL)|(?:authority|subject) (?:key identifier|info access) incorrectly|empty name constraints|IP constraint contained|public key contains|wrong Ed25519|(?:Ed|X)25519 key encoded|duplicate extension|certificate contains duplicate extension|cannot parse (?:dnsName|rfc822Name|URI|IP address)|SAN \w{1,30} is malformed|inner and outer signature|RSA (?:modulus|public exponent|key)|unhandled critical extension)/,
+        /tls: failed to parse (?:client )?certificate/,
+        /asn1: (?:structure|syntax) error/,
+      ]),
+      on: 'text',
+      certainty: 'proved',
+      blames: 'nobody',
+    },
+    { match: /remote error: tls: error decoding message/, on: 'text' },
+  ],
+  checks: [checkFiles, checkHandshakes],
+  covers: ['key-not-pem', 'certificate-malformed'],
+  ruledOutBy: [endedEtcdIsRunning],
+  leadsTo: DOWN,
+  instructions: [
+    t`Check the file, and copy it again from its source; issue the certificate again if it breaks a rule.`,
+    t`"openssl x509" converts a certificate that is binary (DER), or has another label or a byte-order mark. "openssl pkcs12" extracts the key from a PKCS#12 file.`,
+  ],
+  commands: [
+    'head -c 300 {file}',
+    'openssl x509 -in {file} -out certificate.pem',
+    'openssl pkcs12 -in {file} -nocerts -nodes -out key.pem',
+  ],
+  fixedBy: 'replay',
+};

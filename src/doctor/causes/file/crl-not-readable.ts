@@ -1,0 +1,26 @@
+import { t } from '../../../base/language.ts';
+import { checkFiles } from '../../checks/files.ts';
+import type { Cause } from '../types.ts';
+
+export const crlNotReadable: Cause = {
+  id: 'crl-not-readable',
+  family: 'file',
+  title: t`The revocation list cannot be read, so every connection is closed`,
+  explanation: t`etcd reads the file of --client-crl-file or --peer-crl-file on each connection. If it is missing or not a CRL, etcd closes every connection after the handshake, without an alert.`,
+  patterns: [
+    {
+      match:
+        /open (?<file>[^\s:"]{1,300}\.crl(?:\.\w{1,4})?): |x509: (?:malformed (?:tbs )?crl|malformed reasonCode|unsupported crl|trailing data after CRL)|failed to parse CRL/i,
+      on: 'text',
+      certainty: 'proved',
+    },
+  ],
+  checks: [checkFiles],
+  leadsTo: ['file-missing', 'file-unreadable'],
+  instructions: [
+    t`Put the list back. If "etcd-wizard certs revoke" created it, a replay does that for you.`,
+    t`Remove the setting only as a last resort: etcd then accepts every revoked certificate again.`,
+  ],
+  commands: ['openssl crl -in {file} -noout -text'],
+  fixedBy: 'replay',
+};

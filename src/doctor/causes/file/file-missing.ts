@@ -1,0 +1,117 @@
+import { posix } from 'node:path';
+import { t } from '../../../base/language.ts';
+import { countEdits } from '../../../base/nearest.ts';
+import { endedEtcdIsRunning, fileExists } from '../../checks/contradictions.ts';
+import { checkFiles } from '../../checks/files.ts';
+import type { LogLine } from '../../evidence.ts';
+import { listFacts } from '../../printed/later.ts';
+import { type Cause, type Check, DOWN, ifContainer, type Observation } from '../types.ts';
+import { FILE_PATH, isNotDataFile } from './shared.ts';
+
+/** As value of a setting. */
+const NAMED = /[\w-]{2,60}["']?\s*[:=]\s*["']?(?<path>\/[\w./+-]{1,300}\.(?:pem|crt|key|cert|cer))(?=["'\s,]|$)/g;
+/** Shows only a part of the folder. */
+const IS_PART = /[*?|]|\bgrep\b|\bhead\b/;
+const MAX_SLIPS = 2;
+
+const listNamed = (lines: readonly LogLine[]): string[] => [
+  ...new Set(
+    lines
+      .filter(({ isOwn }) => isOwn !== true)
+      .flatMap(({ raw }) => [...raw.matchAll(NAMED)].flatMap(({ groups }) => groups?.path ?? [])),
+  ),
+];
+
+/** Misspelt, or beside it. */
+const isNear = (one: string, other: string): boolean =>
+  posix.dirname(one) === posix.dirname(other) || countEdits(one, other) <= MAX_SLIPS;
+
+/** Files that settings in a text name, and a listing in the same text has not, or has in another folder. */
+const detectUnlistedFile: Check = ({ lines, printed = [] }) => {
+  const files = listFacts(printed, 'files')
+    .filter(({ command }) => /^(?:ls|ll)\b/.test(command) && !IS_PART.test(command))
+    .flatMap(({ fact }) => fact.filter(({ exists }) => exists).map(({ path }) => path));
+  const folders = [...new Set(files.map((path) => posix.dirname(path)))];
+  if (folders.length === 0) return [];
+  return listNamed(lines).flatMap((path): Observation | [] => {
+    const [folder, name] = [posix.dirname(path), posix.basename(path)];
+    if (files.includes(path)) return [];
+    const other = files.find((each) => posix.basename(each) === name && isNear(posix.dirname(each), folder));
+    if (other === undefined && !folders.includes(folder)) return [];
+    return {
+      text:
+        other === undefined
+          ? t`A setting names ${path}, and the listing of ${folder} has no such file.`
+          : t`A setting names ${path}, but the file is ${other}.`,
+      values: { file: path },
+      ...(other !== undefined && { instructions: t`Correct the path in the settings: ${other}`, commands: [] }),
+    };
+  });
+};
+
+export const fileMissing: Cause = {
+  id: 'file-missing',
+  family: 'file',
+  title: t`A file that a setting names does not exist, or is a folder`,
+  explanation: t`The path is misspelt, the file was never copied to this host, a renewal removed it, or the container does not have that folder mounted. When a file that Docker should mount does not exist on the host, Docker creates an empty folder of that name. A running member stays up, but every new connection to it fails.`,
+  patterns: [
+    {
+      match: new RegExp(
+        `\\b(?:open|stat|lstat|read) ${FILE_PATH}(?<!\\/proc\\/.{1,200}): (?:no such file or directory|not a directory|too many levels of symbolic links|The system cannot find)`,
+      ),
+      on: 'text',
+      certainty: 'proved',
+      when: isNotDataFile,
+      title: t`The file {file} does not exist`,
+    },
+    { match: new RegExp(`\\bread ${FILE_PATH}: is a directory`), on: 'text', certainty: 'proved', isManual: true },
+    { match: new RegExp(`ENOENT: no such file or directory, open '${FILE_PATH}'`), certainty: 'proved' },
+    // ls, cat and openssl. The path is searched for only where the error is: a text of slashes would take long.
+    { match: /: No such file(?<=(?<file>\/[^\s:"']{1,300}\.(?:pem|crt|key|cer|cert))['’]?[^:]{0,40}: No such file)/ },
+    {
+      match:
+        /(?:could not load PEM client certificate|unable to set private key).{0,200}No such file|must be readable|Are you trying to mount a directory onto a file/i,
+      certainty: 'proved',
+    },
+    {
+      match: /\bCA (?:certificate|key) (?<file>\/\S{1,300}) (?:does(?: not|n't) exist|(?:was )?not found|is missing)/,
+      instructions: [
+        t`This host is to sign certificates, and has no CA: {file} was only on another host. Bring that folder back, with the CA’s key, from there or from a backup.`,
+        t`If the key is lost, make a new CA and new certificates for all members and clients. The running ones go on until theirs expire.`,
+      ],
+    },
+  ],
+  checks: [checkFiles, detectUnlistedFile],
+  covers: ['file-is-directory'],
+  ruledOutBy: [fileExists, endedEtcdIsRunning],
+  leadsTo: DOWN,
+  instructions: [
+    t`Put the file in place or correct the path.`,
+    ifContainer(
+      t`In a container, mount the folder; if there is a folder in place of the file, remove it on the host and recreate the container.`,
+    ),
+  ],
+  commands: ['ls -ld {file}'],
+  fixedBy: 'replay',
+  remedies: {
+    container: {
+      instructions: t`The path is the container’s own: mount the folder of the host that has the file, or correct the path.`,
+    },
+    pod: {
+      instructions: t`The path is the pod’s own: mount the secret that has the file there, and see that its keys have the names that the chart expects (tls.crt, tls.key and ca.crt, or those in its values).`,
+      commands: [({ status }) => status, 'kubectl get secrets'],
+    },
+    'static-pod': {
+      instructions: t`kubeadm makes the files of its own etcd: "kubeadm init phase certs all". For an external etcd copy its CA, and a client’s certificate and key, to this host, to the paths that the ClusterConfiguration has under etcd.external.`,
+      commands: ['ls -ld {file}'],
+    },
+    k3s: {
+      instructions: t`K3s and RKE2 make the files of their own etcd when their service starts: restart it. Its log has the reason if they are not there afterwards.`,
+      commands: [({ restart }) => restart, ({ log }) => log()],
+    },
+    kubespray: {
+      instructions: t`Kubespray makes these files, for each host one by its name in the inventory: run cluster.yml again for all hosts, without --limit. After a change of names there, also for those that it has already set up.`,
+      commands: ['sudo ls -l /etc/ssl/etcd/ssl'],
+    },
+  },
+};

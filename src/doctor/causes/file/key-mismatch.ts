@@ -1,0 +1,54 @@
+import { t } from '../../../base/language.ts';
+import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { checkFiles } from '../../checks/files.ts';
+import { checkHandshakes } from '../../checks/handshake-causes.ts';
+import { listFacts } from '../../printed/later.ts';
+import { type Cause, type Check, DOWN } from '../types.ts';
+
+/** Digests of the public keys, as "openssl … -modulus | openssl md5" prints them for both files. */
+const detectOtherKey: Check = ({ printed = [] }) => {
+  const keys = listFacts(printed, 'publicKey').map(({ fact }) => fact);
+  const certificate = keys.findLast(({ isCertificate }) => isCertificate);
+  const key = keys.findLast(({ isCertificate }) => !isCertificate);
+  if (certificate === undefined || key === undefined || certificate.digest === key.digest) return [];
+  return {
+    title: t`${key.path} is not the key of ${certificate.path}`,
+    text: t`The public keys of ${certificate.path} and ${key.path} differ.`,
+    values: { file: certificate.path },
+  };
+};
+
+export const keyMismatch: Cause = {
+  id: 'key-mismatch',
+  family: 'file',
+  title: t`A key does not belong to its certificate, or the certificates are in the wrong order`,
+  explanation: t`Certificate and key are a pair, and these two are not: files were mixed up, or only one of them was renewed. Or the file begins with a CA: Go compares the key with the first certificate only, so the member’s own one has to come first, then the intermediates.`,
+  confusedWith: { 'key-not-parsable': t`If openssl cannot read the key, the key file is the problem.` },
+  patterns: [
+    { match: /tls: private key (?:type )?does not match public key/, on: 'text' },
+    { match: /tls: invalid signature by the (?:server|client) certificate/, on: 'text', blames: 'other' },
+    {
+      match:
+        /key values mismatch|KEY_VALUES_MISMATCH|x509_check_private_key|inconsistencies between private key and cert/i,
+      certainty: 'proved',
+    },
+    // Java does not compare them, so etcd finds the signature of the handshake wrong.
+    { match: /remote error: tls: error decrypting message/, on: 'text', when: ({ side }) => side !== 'acceptor' },
+  ],
+  checks: [checkFiles, checkHandshakes, detectOtherKey],
+  covers: ['certificate-order'],
+  ruledOutBy: [endedEtcdIsRunning],
+  suggestedBy: { 'certificates-changed': 3 },
+  leadsTo: DOWN,
+  instructions: [
+    t`Install the certificate and the key that were made together, with the certificate first in its file.`,
+    t`They match if the hashes of their public keys are the same.`,
+    t`A running etcd reads the pair again at every handshake, so it needs no restart.`,
+  ],
+  commands: [
+    'openssl x509 -in CERTIFICATE-FILE -noout -pubkey | openssl sha256',
+    'openssl pkey -in KEY-FILE -pubout | openssl sha256',
+    'openssl crl2pkcs7 -nocrl -certfile CERTIFICATE-FILE | openssl pkcs7 -print_certs -noout',
+  ],
+  fixedBy: 'replay',
+};

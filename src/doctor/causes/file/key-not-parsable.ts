@@ -1,0 +1,60 @@
+import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
+import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { checkFiles } from '../../checks/files.ts';
+import { type Cause, DOWN } from '../types.ts';
+
+export const keyNotParsable: Cause = {
+  id: 'key-not-parsable',
+  family: 'file',
+  title: t`A key is encrypted, damaged or of a kind that Go cannot use`,
+  explanation: t`etcd cannot ask for a passphrase, so its key must not be encrypted; owner and mode protect it. Go reports the same error for an encrypted key ("ENCRYPTED" is in its first lines), a damaged one and one of an unusual kind. It knows RSA, ECDSA on P-224 to P-521, and Ed25519, but not secp256k1, Brainpool, DSA or Ed448.`,
+  patterns: [
+    {
+      match:
+        /tls: failed to parse private key|x509: (?:unknown private key type|invalid (?:\w+ |elliptic curve )?private key|decryption password incorrect|failed to parse (?:EC |private )?key)|tls: found unknown private key type in PKCS#8 wrapping/,
+      on: 'text',
+      certainty: 'proved',
+    },
+    {
+      match: anyOf([
+        /x509: (?:unsupported|unknown) elliptic curve/,
+        'tls: unknown public key algorithm',
+        /tls: unsupported (?:public key|certificate: private key)/,
+        /tls: (?:server's certificate contains an unsupported type of|client certificate contains an unsupported) public key/,
+        'certificate containing RSA key larger than',
+        'x509: cannot verify signature: algorithm unimplemented',
+        'x509: unknown public key algorithm',
+        /tls: unsupported (?:certificate )?(?:curve|key)/,
+        /x509: unsupported (?:public|private) key/,
+      ]),
+      on: 'text',
+      certainty: 'proved',
+    },
+    // curl and openssl ask for it; etcd and etcdctl cannot.
+    {
+      match: /^Enter (?:PEM pass ?phrase|pass phrase for )|private key is encrypted/,
+      blames: 'nobody',
+      title: t`The key is encrypted with a passphrase`,
+    },
+    { match: /bad.decrypt|bad.password.read|interrupted or cancelled/i, certainty: 'proved' },
+    {
+      match:
+        /does not contain valid private key(?:: (?<file>\S{1,300}))?|could not find a PKCS ?#8 private key|InvalidKeySpecException|algid parse error/i,
+      certainty: 'proved',
+      title: t`Java reads only unencrypted PKCS#8 keys ("BEGIN PRIVATE KEY")`,
+      instructions: t`Convert the key, and give the client the new file.`,
+      commands: ['openssl pkcs8 -topk8 -nocrypt -in {file} -out key-pkcs8.pem'],
+    },
+  ],
+  checks: [checkFiles],
+  covers: ['key-kind-unsupported'],
+  ruledOutBy: [endedEtcdIsRunning],
+  leadsTo: [...DOWN, 'self-signed-server', 'certificate-not-pem'],
+  instructions: [
+    t`Remove the key’s passphrase, or install the right key file if it has none.`,
+    t`For another kind of key make a new one, ECDSA P-256 is a good choice, and have its certificate issued.`,
+  ],
+  commands: ['head -3 {file}', 'openssl pkey -in {file} -out key-without-passphrase.pem'],
+  fixedBy: 'replay',
+};

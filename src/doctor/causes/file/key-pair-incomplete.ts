@@ -1,0 +1,68 @@
+import { t } from '../../../base/language.ts';
+import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { hasAutoTls } from '../../checks/handshakes.ts';
+import { forEachMember } from '../../checks/helpers.ts';
+import { CLIENT, findSetting, formatSetting, getSettingUrls, isSettingGiven } from '../../queries.ts';
+import { forEachPort } from '../protocol/shared.ts';
+import { SETTING_REMEDIES } from '../remedies.ts';
+import { type Cause, type Check, DOWN } from '../types.ts';
+
+/**
+ * etcd refuses to start: "TLS key/cert must be provided for client url"; for a peer listener: "KeyFile and CertFile are not
+ * presented".
+ */
+const detectHttpsWithoutFiles = forEachPort((member, port, prefix) => {
+  const url = getSettingUrls(member, `listen-${port}-urls`).find(({ scheme }) => scheme === 'https');
+  const [certificate, key] = [`${prefix}cert-file`, `${prefix}key-file`];
+  if (url === undefined || hasAutoTls(member, port) || [certificate, key].some((flag) => isSettingGiven(member, flag)))
+    return undefined;
+  return t`should listen at ${url.url}, but neither --${certificate} nor --${key} is set`;
+});
+
+/** The protocol of each port: TLS or plain HTTP, client or peer. */
+const detectIncompleteKeyPair = forEachMember((member) =>
+  ['', 'peer-', 'client-', 'peer-client-'].flatMap((prefix) => {
+    const files = [`${prefix}cert-file`, `${prefix}key-file`];
+    const lacks = files.filter((flag) => !isSettingGiven(member, flag));
+    const setting = findSetting(member, files.find((flag) => !lacks.includes(flag)) ?? '');
+    if (lacks.length !== 1 || setting === undefined) return [];
+    return t`${member.name} has ${formatSetting(setting)}, but --${lacks[0]} is not set.`;
+  }),
+);
+
+const detectIncompleteClientPair: Check = ({ client: { certificate, key } = {} }) => {
+  if ((certificate === undefined) === (key === undefined)) return [];
+  const has = certificate ? t`certificate ${certificate.path} but no key` : t`key ${key?.path} but no certificate`;
+  return { hosts: [CLIENT], text: t`The client has the ${has}.` };
+};
+
+export const keyPairIncomplete: Cause = {
+  id: 'key-pair-incomplete',
+  family: 'file',
+  title: t`A certificate or its key is not configured`,
+  explanation: t`etcd needs a pair for each port that uses TLS: --cert-file and --key-file for clients, --peer-cert-file and --peer-key-file for peers. In a configuration file they belong under client-transport-security and peer-transport-security; etcd silently ignores them at the top level. Variables of a unit that is not loaded have the same effect.`,
+  patterns: [
+    {
+      match: /(?:Client)?KeyFile and (?:Client)?CertFile must both be present[^[]{0,40}(?<have>\[[^\]]*\]?)?/,
+      on: 'text',
+      certainty: 'proved',
+    },
+    {
+      match:
+        /TLS key\/cert \(--cert-file, --key-file\) must be provided|KeyFile and CertFile are not presented|tls: no certificates configured|tls: neither Certificates/,
+      on: 'text',
+      certainty: 'proved',
+    },
+    {
+      match:
+        /cert(?:ificate)? and key (?:file )?must be|both (?:--)?cert and (?:--)?key|ETCD_(?:CERT|KEY)_FILE: unbound variable/i,
+    },
+  ],
+  checks: [detectIncompleteKeyPair, detectIncompleteClientPair, detectHttpsWithoutFiles],
+  ruledOutBy: [endedEtcdIsRunning],
+  leadsTo: DOWN,
+  instructions: t`Give both: --cert-file with --key-file, --peer-cert-file with --peer-key-file, etcdctl --cert with --key. In YAML put them under client-transport-security and peer-transport-security.`,
+  commands: [({ select }) => select('Environment', 'EnvironmentFiles', 'ExecStart')],
+  fixedBy: 'replay',
+  remedies: SETTING_REMEDIES,
+};

@@ -1,0 +1,47 @@
+import { t } from '../../../base/language.ts';
+import { citeLine } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import { listFacts } from '../../printed/later.ts';
+import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { describeMode, isClosed } from './shared.ts';
+
+const DENIED = /\bopen (?<file>\/[^\s:"']{1,300}): permission denied/i;
+const OTHERS_READ = 0o004;
+
+/** Access that is denied although the file's own mode allows it: a folder above it, SELinux, or the mount of a container. */
+const detectClosedPath: Check = ({ lines, printed = [] }) => {
+  // After a change of the mode the error above it may be over.
+  if (lines.some(({ raw }) => /\bch(?:mod|own|con)\b|\bsetfacl\b/.test(raw))) return [];
+  const files = listFacts(printed, 'files').flatMap(({ fact }) => fact);
+  const open = files.flatMap(({ path, mode = 0, isFolder }) =>
+    (mode & OTHERS_READ) !== 0 && isFolder !== true ? path : [],
+  );
+  return lines.flatMap((line): Observation | [] => {
+    const file = DENIED.exec(line.raw)?.groups?.file;
+    if (file === undefined || !open.includes(file)) return [];
+    return {
+      ...citeLine(line),
+      title: t`etcd may not open {file}, although everybody may read it by its mode`,
+      text: [
+        t`Everybody may read ${file} by its mode, and yet etcd may not.`,
+        ...files.filter((each) => isClosed(each) && file.startsWith(`${each.path}/`)).map(describeMode),
+        quoteLine(line),
+      ],
+      values: { file },
+    };
+  });
+};
+
+export const pathClosed: Cause = {
+  id: 'path-closed',
+  family: 'file',
+  title: t`etcd may not open a file that everybody may read by its mode`,
+  explanation: t`To open a file a user must also be able to enter every folder above it. SELinux looks at labels instead of modes: a folder of the host has the wrong one for a container. And a container may run etcd as another user than root, with another view of the folder.`,
+  checks: [detectClosedPath],
+  leadsTo: DOWN,
+  instructions: [
+    t`Look at the folders above the file: each needs "x" for etcd’s user.`,
+    t`With SELinux (a dot after the mode in "ls -l") mount the folder into a container with :Z, and give files of a service the label of their place (restorecon).`,
+  ],
+  commands: ['namei -l {file}', 'ls -lZ {file}', 'sudo ausearch -m avc -ts recent'],
+};

@@ -1,0 +1,65 @@
+import { t } from '../../../base/language.ts';
+import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { checkFiles } from '../../checks/files.ts';
+import { checkHandshakes } from '../../checks/handshake-causes.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import type { MemberEvidence } from '../../evidence.ts';
+import { getSettingValue } from '../../queries.ts';
+import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+
+type Files = Partial<Record<'ca' | 'certificate' | 'key', string>>;
+
+/**
+ * A self-signed certificate can be its own CA, and one file can hold all three. So this is only likely beside a separate key and
+ * a real CA file.
+ */
+function compareFiles({ ca, certificate, key }: Files, setting: string, otherCa?: string): Observation | [] {
+  if (!ca || (ca !== certificate && ca !== key) || certificate === key) return [];
+  return {
+    certainty: ca === key || otherCa !== undefined ? 'likely' : 'possible',
+    title: ca === key ? t`A key file is configured as the CA` : t`A certificate is configured as its own CA`,
+    text: t`${setting} names ${ca}, which is also the ${ca === key ? t`key file` : t`certificate file`}.`,
+    values: { setting, ca: otherCa ?? t`the CA file` },
+    instructions: t`Set {setting} to {ca}, and restart.`,
+  };
+}
+
+function compareMemberFiles(member: MemberEvidence): Observation[] {
+  const ports = ['peer-', ''].map((prefix) => {
+    const [ca, certificate, key] = ['trusted-ca-file', 'cert-file', 'key-file'].map((flag) =>
+      getSettingValue(member, `${prefix}${flag}`),
+    );
+    return { ca, certificate, key, setting: `--${prefix}trusted-ca-file` };
+  });
+  const real = ports.find(({ ca }) => ca && ports.every(({ certificate, key }) => ca !== certificate && ca !== key));
+  return ports.flatMap((files) => compareFiles(files, files.setting, real?.ca));
+}
+
+const detectFileInTwoRoles: Check = inPastedText(({ members, clientSettings }) => [
+  ...members.flatMap(compareMemberFiles),
+  ...(clientSettings === undefined ? [] : [compareFiles(clientSettings, t`the client’s CA setting`)].flat()),
+]);
+
+export const wrongFileContent: Cause = {
+  id: 'wrong-file-content',
+  family: 'file',
+  title: t`A file is configured where another belongs: key, certificate, CA or request (CSR)`,
+  explanation: t`The file itself is fine, but it is the wrong one: a key where the certificate belongs or the reverse, the same file for both, the request (CSR) instead of the certificate that the CA made of it, or the CA’s certificate instead of the member’s own. The CA’s key should not be on that host.`,
+  patterns: [
+    // The CA given as certificate, in the options of any client.
+    { match: /(?:--cert|\bcert_cert|--[a-z-]*certfile)[= ]["']?\S{0,200}\bca\.(?:crt|pem)\b/, blames: 'nobody' },
+    {
+      match:
+        /tls: (?:failed to find .{0,60}PEM block.{0,60} after skipping PEM blocks of the following types: (?<types>\[(?!(?:TRUSTED|X509) CERTIFICATE\b)[^\]]*\])|found a certificate rather than a key|failed to find certificate PEM data in certificate input, but did find a private key|failed to find PEM block with type ending in)|PEM inputs may have been switched/,
+      on: 'text',
+      certainty: 'proved',
+    },
+  ],
+  checks: [checkFiles, checkHandshakes, detectFileInTwoRoles],
+  covers: ['ca-as-certificate'],
+  ruledOutBy: [endedEtcdIsRunning],
+  leadsTo: [...DOWN, 'certificate-not-pem', 'wrong-ca', 'server-san-missing', 'peer-without-client-auth'],
+  instructions: t`Point each setting at the right file: certificate, key and CA may be swapped. The first line of each PEM block says what it is.`,
+  commands: ['grep -h BEGIN CERTIFICATE-FILE KEY-FILE CA-FILE'],
+  fixedBy: 'replay',
+};

@@ -1,0 +1,75 @@
+import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
+import { forEachMember } from '../../checks/helpers.ts';
+import { WITHOUT_DATA_DIR } from '../../checks/units.ts';
+import { isOnUnfitFileSystem, LACKS_RENAME } from '../../log/system-errors.ts';
+import { detectSystemError } from '../file/shared.ts';
+import { type Cause, DOWN, ifOthersHealthy, type Remedy } from '../types.ts';
+import { findMount } from './shared.ts';
+
+/** The kernel made the file system read-only after errors, or it was mounted read-only. */
+const detectDiskError = forEachMember((member) => {
+  const { name, dataDir } = member;
+  const mount = findMount(member);
+  if (mount?.readOnly !== true && dataDir?.readOnly !== true) return undefined;
+  return t`On ${name} the file system of ${dataDir?.path}${mount ? ` (${mount.source})` : ''} is read-only.`;
+});
+
+const UNFIT: Remedy = {
+  instructions: t`The data is not the problem: this file system cannot do what etcd needs. Put the data directory on a local disk or into a volume of the container runtime, not on a network file system or a folder that a virtual machine shares with its host.`,
+  commands: ['df -T /var/lib/etcd'],
+};
+
+export const diskError: Cause = {
+  id: 'disk-error',
+  family: 'machine',
+  title: t`The disk fails, or its file system cannot hold etcd’s data`,
+  explanation: t`The kernel reports errors of the disk or card and mounts the file system read-only to save what is there. Cards of a Pi wear out under etcd’s writing. Network file systems (NFS) and folders that Docker Desktop shares may lack what etcd needs, such as locks.`,
+  patterns: [
+    {
+      match: /$/,
+      certainty: 'proved',
+      when: ({ raw, program }) => program !== 'systemd' && isOnUnfitFileSystem(raw),
+      ...UNFIT,
+    },
+    { match: LACKS_RENAME, ...UNFIT },
+    {
+      match: /\b(?:mkdir|open|stat) (?<folder>\/usr\/\S{1,200}?): read-only file system/,
+      title: t`{folder} is in a part of this system that cannot be written`,
+      instructions: t`The disk is well: Container Linux, Flatcar and other systems that are updated as a whole have /usr read-only. Give etcd a data directory such as /var/lib/etcd.`,
+      commands: [({ settings }) => settings, 'findmnt -T {folder}', ({ restart }) => restart],
+    },
+    {
+      match: anyCaseOf([
+        'input/output error',
+        'read-only file system',
+        'EXT4-fs error',
+        'I/O error, dev',
+        'Buffer I/O error',
+        'remounting filesystem read-only',
+        'structure needs cleaning',
+        'SIGBUS',
+        'bus error',
+        /mmc\d: .{0,60}error/,
+        /stale (?:NFS )?file handle/,
+      ]),
+      certainty: 'proved',
+      // systemd gets the same error from control groups in a container, and goes on. Without settings etcd takes its working directory.
+      when: ({ program, raw }) => program !== 'systemd' && !WITHOUT_DATA_DIR.test(raw),
+    },
+  ],
+  checks: [
+    detectDiskError,
+    detectSystemError(
+      /The media is write protected|because of an I\/O device error|Data error \(cyclic redundancy check\)|The (?:device|parameter) is (?:not ready|incorrect)|\bfile too large\b/i,
+    ),
+  ],
+  suggestedBy: { 'power-cut': 2 },
+  leadsTo: [...DOWN, 'database-damaged'],
+  instructions: [
+    t`Check the kernel’s messages, and copy the data directory to another disk. If only the file system is damaged ("structure needs cleaning"), unmount and repair it (fsck, xfs_repair); otherwise replace the disk.`,
+    ifOthersHealthy(t`After that, replace the member: it copies the data from the others.`),
+    t`If the data directory is on a network file system or a shared folder, put it on a local disk.`,
+  ],
+  commands: ['dmesg -T | tail -50', 'mount | grep /var/lib'],
+};

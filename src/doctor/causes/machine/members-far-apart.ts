@@ -1,0 +1,47 @@
+import { t } from '../../../base/language.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Cause, Check } from '../types.ts';
+
+const ROUND_TRIP = /\b(?:rtt|round-trip) min\/avg\/max\S* = [\d.]+\/(?<mean>[\d.]+)\/(?<most>[\d.]+)/;
+/** Of leaders, candidates and lost connections. */
+const UNREST =
+  /failed to send out heartbeat on time|starting a new election|lost leader|elected leader|leader changed|no leader|stepped down|request timed out|deadline exceeded/i;
+/** Default of --heartbeat-interval; above half of it elections begin without a reason. */
+const HEARTBEAT_MS = 100;
+/** --election-timeout should be ten times as long. */
+const TIMES = 10;
+
+/** Members so far apart that etcd's default times are too short. */
+const detectFarMembers: Check = inPastedText(({ lines }) => {
+  const measured = lines.flatMap((line) => {
+    const mean = Number(ROUND_TRIP.exec(line.raw)?.groups?.mean);
+    return mean >= HEARTBEAT_MS / 2 ? { line, mean } : [];
+  });
+  const [slowest] = measured.toSorted((a, b) => b.mean - a.mean);
+  const unrest = lines.find(({ raw, isProse }) => isProse !== true && UNREST.test(raw));
+  if (slowest === undefined || unrest === undefined) return [];
+  const heartbeat = Math.max(HEARTBEAT_MS, Math.ceil((slowest.mean * 1.2) / 50) * 50);
+  return {
+    text: [quoteLine(slowest.line), quoteLine(unrest)],
+    lines: lines.filter(({ raw }) => /failed to send out heartbeat on time/.test(raw)),
+    values: {
+      rtt: String(Math.round(slowest.mean)),
+      heartbeat: String(heartbeat),
+      election: String(heartbeat * TIMES),
+    },
+  };
+});
+
+export const membersFarApart: Cause = {
+  id: 'members-far-apart',
+  family: 'machine',
+  title: t`The members are too far from each other for etcd’s usual times`,
+  explanation: t`A leader sends a heartbeat every 100 ms, and after a second without one the others elect a new leader. Over a long line an answer alone takes about as long, and every write has to wait for it.`,
+  checks: [detectFarMembers],
+  leadsTo: ['slow-disk'],
+  instructions: [
+    t`An answer takes {rtt} ms here. Start all members with --heartbeat-interval={heartbeat} and --election-timeout={election}, the same on each; until all have them the elections go on.`,
+    t`Writes stay slow over such a distance. A cluster at one place, with a copy elsewhere (etcdctl make-mirror, or snapshots), is quicker and steadier.`,
+  ],
+};

@@ -1,0 +1,74 @@
+import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import { type Cause, type Check, DOWN } from '../types.ts';
+
+const MEMORY = /\b(?:memory|ram|rss|swap\w*|oom)\b/i;
+const LARGE_GB = 2;
+
+/** In the table of "etcdctl endpoint status". */
+const detectLargeDatabase: Check = inPastedText(({ lines }) => {
+  const isAboutMemory = lines.some(({ isProse, raw }) => isProse === true && MEMORY.test(raw));
+  const row = lines.find(({ raw }) => Number(/\|\s+([\d.]+) GB\s+\|/.exec(raw)?.[1]) >= LARGE_GB);
+  if (!isAboutMemory || row === undefined) return [];
+  const size = /\|\s+([\d.]+ GB)\s+\|/.exec(row.raw)?.[1] ?? '';
+  return {
+    title: t`The database has ${size}, and etcd needs at least as much memory`,
+    text: quoteLine(row),
+    lines: [row],
+    instructions: [
+      t`See what fills it: old revisions, or very many keys. Set --auto-compaction-retention (such as 1h), and wait until it has run.`,
+      t`Then defragment one member after another, the leader last: only that gives the space back. A member does not answer meanwhile.`,
+    ],
+    commands: [
+      'etcdctl get / --prefix --keys-only | cut -d/ -f1-4 | sort | uniq -c | sort -n | tail',
+      'etcdctl --command-timeout=10m --endpoints=https://ADDRESS:2379 defrag',
+    ],
+  };
+});
+
+export const outOfMemory: Cause = {
+  id: 'out-of-memory',
+  family: 'machine',
+  title: t`The kernel or a limit ended etcd for lack of memory`,
+  explanation: t`etcd maps its whole database into memory and needs more while it defragments or sends snapshots. The kernel ends the largest process when memory runs out, a cgroup when its limit is reached.`,
+  patterns: [
+    {
+      match: anyCaseOf([
+        'Out of memory',
+        /oom[-_]kill/,
+        'killed as a result of limit of',
+        'Exited (137)',
+        'OOMKilled',
+        'oom_reaper',
+        "Failed with result 'oom",
+        'Memory cgroup out of memory',
+        'cannot allocate memory',
+        'runtime: out of memory',
+        /fatal error: (?:out of memory|(?:failed to|cannot|runtime: cannot) (?:reserve|allocate|map) .{0,60}(?:memory|arena|heap|address space))/,
+        /memory\.(?:max|limit)/,
+        'status=9/KILL',
+        /etcd\S* (?:exited|terminated|died|ended)\b.{0,40}signal: killed/,
+        /exit(?:ed)? (?:with )?(?:code|status):? 137/,
+      ]),
+    },
+  ],
+  checks: [detectLargeDatabase],
+  suggestedBy: { busy: 2, repeats: 3 },
+  leadsTo: DOWN,
+  instructions: t`Give it more memory or a higher limit (MemoryMax, the pod’s limit); 2 GB are a minimum beside Kubernetes. Defragment a large database.`,
+  commands: ['free -m', ({ select }) => select('MemoryMax', 'LimitAS'), 'dmesg -T | grep -i oom'],
+  fixedBy: 'replay',
+  unitDirectives: /^(?:Memory(?:Max|High|Limit)|LimitAS)$/,
+  remedies: {
+    pod: {
+      instructions: t`Raise the memory limit of the pod (resources.limits.memory in the chart’s values); defragment a large database.`,
+      commands: [({ status }) => status],
+    },
+    container: {
+      instructions: t`Raise the memory limit of the container (--memory, mem_limit in a compose file), or give its host more; defragment a large database.`,
+      commands: [({ settings }) => settings],
+    },
+  },
+};

@@ -1,0 +1,29 @@
+import type { Mount } from '../../../base/facts.ts';
+import { citeLine } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine, MemberEvidence } from '../../evidence.ts';
+import type { Observation } from '../types.ts';
+
+/** The mount with the longest path above the data directory. */
+export function findMount({ facts, dataDir }: MemberEvidence): Mount | undefined {
+  const path = dataDir?.path ?? '';
+  const above = (facts?.mounts ?? []).filter(
+    (mount) => path === mount.path || path.startsWith(mount.path.replace(/\/?$/, '/')),
+  );
+  return above.toSorted((a, b) => b.path.length - a.path.length)[0];
+}
+
+export const citeEvent = (
+  line: LogLine | undefined,
+  sign: Omit<Observation, 'text'>,
+  more: readonly string[] = [],
+): Observation[] => (line === undefined ? [] : [{ ...citeLine(line), text: [quoteLine(line), ...more], ...sign }]);
+
+export const STALLS =
+  /slow fdatasync|sync duration of|took too long|likely from slow disk|failed to send out heartbeat|lost (?:the )?leader|leader (?:changed|loss)|request timed out|Read timed out|deadline exceeded|starting a new election/i;
+
+export const PAUSE =
+  /\bstun(?:ned|s)?\b.{0,60}|\bvmotion\b|\blive[- ]?migrat\w+|\bsnapshot (?:consolidation|removal)\b|\b(?:vm|machine|guest|host) (?:was |is |gets? )?(?:paused|suspended|frozen|stunned)\b/i;
+
+export const findLogged = (lines: readonly LogLine[], pattern: RegExp): LogLine | undefined =>
+  lines.find(({ raw, isProse }) => isProse !== true && pattern.test(raw));

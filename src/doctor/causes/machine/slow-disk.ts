@@ -1,0 +1,214 @@
+import { t } from '../../../base/language.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Evidence, LogLine } from '../../evidence.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import type { Cause, Check, Observation, Remedy } from '../types.ts';
+import { findLogged, PAUSE, STALLS } from './shared.ts';
+
+const listLeaders = judgeOnce(
+  (lines) => new Set(lines.filter(({ message }) => /became leader at term/.test(message)).map(({ host }) => host)),
+);
+
+/** Each reads or writes much at its time. */
+const JOB =
+  /\b(?<job>fstrim|Discard unused blocks|(?:vm )?backups?|rsync|borg|restic|veeam|updatedb|mlocate|aide|clamscan|(?:anti)?virus scan(?:ner)?|btrfs scrub|zpool scrub|scrub(?:bing)?|e4defrag|logrotate|pg_dump\w*|mysqldump)\b/i;
+/** "After restoring a backup" is no job that runs. */
+const NO_JOB = /\b(?:restor\w+|from|no|without|old|a) (?:the |a |an |our )?(?:\w+ )?backups?\b/i;
+
+/** Only a slow disk makes these; the others have many reasons. */
+const OF_DISK = /slow fdatasync|sync duration of|took too long|likely from slow disk|failed to send out heartbeat/i;
+/** A user saw both at the same time. */
+const AT_ONCE =
+  /\b(?:when(?:ever)?|while|during|since|every (?:night|day|sunday|hour|time)|nightly|each night|at (?:night|midnight|\d\d?[:.]\d\d)|same time|exactly)\b/i;
+
+const detectNamedJob: Check = ({ door, lines }) => {
+  const named = lines.find(
+    ({ raw, program }) => program !== 'etcd' && JOB.test(raw) && !NO_JOB.test(raw) && !PAUSE.test(raw),
+  );
+  const stall = door === 'lines' ? findLogged(lines, AT_ONCE.test(named?.raw ?? '') ? STALLS : OF_DISK) : undefined;
+  const job = JOB.exec(named?.raw ?? '')?.groups?.job;
+  if (stall === undefined || named === undefined || job === undefined) return [];
+  return {
+    title: t`The disk is too slow for etcd while another job uses it: {job}`,
+    text: [quoteLine(named), quoteLine(stall)],
+    values: { job },
+    instructions: [
+      t`Let that job run on one host after another, at different times, and with little priority (ionice -c3); or keep it away from the disk with etcd’s data.`,
+      t`If the trouble stays without the job, the disk itself is too slow: etcd needs an SSD of its own.`,
+    ],
+    commands: ['systemctl list-timers --all', 'sudo iotop -obn 3'],
+  };
+};
+
+/** Prometheus and dashboards: "etcd_disk_wal_fsync_duration_seconds p99 is 480ms" */
+const METRIC =
+  /(?:fsync|backend_commit|disk sync)\w*[^.;]{0,40}?(?:p99|99th|0\.99)\D{0,20}?(?<value>\d+(?:\.\d+)?) ?(?<unit>ms|s)\b/i;
+const FSYNC_LIMIT_MS = 25;
+/** top and vmstat: share of the time in which processors wait for disks. */
+const IO_WAIT = /%Cpu.*?(?<wait>\d+\.\d+) wa\b|%iowait/;
+const MUCH_PERCENT = 20;
+
+const SLOW: Remedy = {
+  instructions: t`Find what else writes there, and put the data directory on a local SSD. Small cloud machines and disks are quick only until their credits are used up: take a type with guaranteed speed.`,
+  commands: ['sudo iotop -obn 3', 'iostat -x 1 5'],
+};
+
+function findShown({ lines }: Evidence): Observation | [] {
+  const metric = lines.find(({ raw }) => {
+    const { value, unit } = METRIC.exec(raw)?.groups ?? {};
+    return Number(value) * (unit === 's' ? 1000 : 1) > FSYNC_LIMIT_MS;
+  });
+  const waiting = lines.find(({ raw }) => Number(IO_WAIT.exec(raw)?.groups?.wait) >= MUCH_PERCENT);
+  if (metric !== undefined)
+    return {
+      title: t`The disk is too slow for etcd, as its metrics show`,
+      text: [quoteLine(metric), t`99 of 100 fsyncs should take less than 10 ms, and commits less than 25 ms.`],
+      ...SLOW,
+    };
+  if (waiting === undefined) return [];
+  return {
+    title: t`The processors of the host wait for its disk, and etcd with them`,
+    text: quoteLine(waiting),
+    ...SLOW,
+  };
+}
+
+/** What keeps the disk or the host of etcd busy: a job that the text names, or what metrics and top show. */
+const detectDiskLoad: Check = (evidence) => {
+  const shown = evidence.door === 'lines' ? findShown(evidence) : [];
+  return 'text' in shown ? shown : detectNamedJob(evidence);
+};
+
+/** etcd’s own advice: 99 of 100 fsyncs take less (hardware recommendations). */
+const SLOW_FSYNC_MS = 10;
+
+const BUSY_PERCENT = 90;
+const UNITS_MS: Readonly<Record<string, number>> = { nsec: 1e-6, usec: 1e-3, msec: 1 };
+
+const inOrder = (lines: readonly LogLine[]): LogLine[] => lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
+
+const MOVE: Remedy = {
+  instructions: t`Put the data directory on a faster disk of the host itself, best an SSD for etcd alone. Until then find what else writes there, and move it away.`,
+  commands: ['sudo iotop -obn 3', 'iostat -x 1 5'],
+};
+
+/** fio prints the unit first, and the percentiles in the rows below or behind it. */
+function readFio(lines: readonly LogLine[]): Observation | [] {
+  let unit: string | undefined;
+  let isSync = false;
+  for (const line of inOrder(lines)) {
+    // Indented rows also come joined as one line, in which the times of the writes stand before those of the syncs.
+    if (/\bc?lat percentiles/.test(line.raw)) isSync = false;
+    else if (/fsync\/fdatasync|sync percentiles/.test(line.raw)) isSync = true;
+    unit = /\bpercentiles \((?<unit>[num]sec)\)/.exec(line.raw)?.groups?.unit ?? unit;
+    const value = /\b99\.00th=\[ *(?<value>\d+)\]/.exec(line.raw)?.groups?.value;
+    const took = Number(value) * (UNITS_MS[unit ?? ''] ?? Number.NaN);
+    if (!isSync || Number.isNaN(took)) continue;
+    if (took < SLOW_FSYNC_MS) return [];
+    return {
+      title: t`The disk is too slow for etcd: one of 100 writes takes ${Math.round(took)} ms or more`,
+      text: [t`etcd needs less than ${SLOW_FSYNC_MS} ms (99th percentile of fdatasync).`, quoteLine(line)],
+      lines: [line],
+      ...MOVE,
+    };
+  }
+  return [];
+}
+
+/** iostat -x: %util is the last column. */
+function readIostat(lines: readonly LogLine[]): Observation | [] {
+  const rows = inOrder(lines);
+  const head = rows.findIndex(({ raw }) => /^Device:?\s.*%util$/.test(raw));
+  const busy = (head < 0 ? [] : rows.slice(head + 1)).find(({ raw }) => {
+    const cells = raw.split(/\s+/);
+    return cells.length > 5 && /^[a-z]\w*-?\d*$/.test(cells[0] ?? '') && Number(cells.at(-1)) >= BUSY_PERCENT;
+  });
+  if (busy === undefined) return [];
+  const [disk = '', ...cells] = busy.raw.split(/\s+/);
+  return {
+    title: t`The disk ${disk} is busy all the time, so etcd waits for each write`,
+    text: [t`${disk} is busy for ${cells.at(-1) ?? ''} % of the time.`, quoteLine(busy)],
+    lines: [busy],
+    ...MOVE,
+  };
+}
+
+const REBUILD =
+  /\b(?:recovery|resync|reshape|check) = +[\d.]+%|\bmd: (?:data-check|resync|recovery|reshape|requested-resync) of RAID array|\/mdadm\/checkarray\b/;
+
+function readRaid(lines: readonly LogLine[]): Observation | [] {
+  const rebuild = lines.find(({ raw }) => REBUILD.test(raw));
+  if (rebuild === undefined) return [];
+  return {
+    title: t`A RAID is being rebuilt or checked, and leaves etcd too little of the disk`,
+    text: quoteLine(rebuild),
+    lines: [rebuild],
+    instructions: [
+      t`Slow it down, so that etcd can write; it then takes longer. The value is in KB a second. Regular checks can also run on one host after another.`,
+      t`If a disk has failed, replace it soon: until the rebuild is done there is no second copy.`,
+    ],
+    commands: ['cat /proc/mdstat', 'echo 10000 | sudo tee /proc/sys/dev/raid/speed_limit_max'],
+  };
+}
+
+/** What tools of the system measured on a host, as a pasted text shows it: iostat, fio, mdstat, chronyc, timedatectl. */
+const detectMeasuredDisk: Check = inPastedText(({ lines }) => {
+  // The rebuild is why the disk is busy.
+  const [found] = [readRaid(lines), readFio(lines), readIostat(lines)].flat();
+  return found === undefined ? [] : [found];
+});
+
+export const slowDisk: Cause = {
+  id: 'slow-disk',
+  family: 'machine',
+  title: t`The disk or the processor is too slow for etcd`,
+  explanation: t`Every change waits until it is safely on the disk (fsync). If that takes too long, the other members assume that the leader is down and elect a new one, and clients see timeouts. SD cards, network storage and shared disks are the usual reason; otherwise the processor is busy or throttled, the database is large, or clients request very much at once. A single line now and then does no harm.`,
+  patterns: [
+    {
+      match:
+        /slow fdatasync|sync duration of .{0,40}expected less than|likely from slow disk|server is likely overloaded|disk.{0,20}too slow/,
+      on: 'text',
+    },
+    {
+      match: /failed to defragment .{0,80}deadline exceeded/i,
+      instructions: t`Defragmenting takes longer than etcdctl waits (5 s). Do it again with more time, one member after another and the leader last: a member does not answer meanwhile.`,
+      commands: [
+        'etcdctl endpoint status --cluster -w table',
+        'etcdctl --command-timeout=10m --endpoints=https://ADDRESS:2379 defrag',
+      ],
+    },
+    { match: /took too long (?:to \w+ )?[([]\d[\d.]*s|took too long","took":"\d[\d.]*s/ },
+    {
+      match: /publish error: |failed to publish local member/,
+      on: 'text',
+      summary: t`HOST is the leader, and yet its own request timed out: its disk does not finish writing.`,
+      when: ({ host }, _match, lines) => listLeaders(lines).has(host),
+    },
+    { match: /FAIL: (?:Throughput too low|Slowest request took too long)/ },
+    // The kernel waits for the disk, too.
+    { match: /task \S{1,40} blocked for more than \d+ seconds/ },
+    // Milvus
+    { match: /Slow etcd operation|disconnected from etcd\b.{0,20}\bexit/, certainty: 'possible' },
+    {
+      match:
+        /too many requests|overloaded network|dropped (?:internal )?Raft message|failed to send out heartbeat on time/,
+      on: 'text',
+      certainty: 'possible',
+      when: ({ raw }) => !/slow disk|publish/.test(raw),
+    },
+  ],
+  checks: [detectMeasuredDisk, detectDiskLoad],
+  suggestedBy: { busy: 1, repeats: 4 },
+  instructions: [
+    t`If the log has "slow fdatasync" or "sync duration", put the data directory on an SSD of its own, and find other writers. 99 of 100 fsyncs should take less than 10 ms.`,
+    t`fio measures that in the folder where it is started: go to an empty one on the disk of etcd’s data, and read "99.00th" below "fsync/fdatasync".`,
+    t`Otherwise see what uses the processor of that host; compact and defragment; look for clients that list everything.`,
+  ],
+  commands: [
+    'fio --name=etcd-test --rw=write --ioengine=sync --fdatasync=1 --size=22m --bs=2300',
+    'iostat -x 1 5',
+    'top',
+    'etcdctl endpoint status --cluster -w table',
+  ],
+};

@@ -1,0 +1,129 @@
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { anyCaseOf } from '../../any-of.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Evidence, LogLine } from '../../evidence.ts';
+import { getSettingUrls } from '../../queries.ts';
+import { type Cause, type Check, DOWN } from '../types.ts';
+
+interface SrvRecord {
+  /** _etcd-server or _etcd-server-ssl */
+  service: string;
+  domain: string;
+  /** Priority, weight, port: as written. */
+  numbers: readonly [string, string, string];
+  target: string;
+  line: LogLine;
+}
+
+const SERVICE = String.raw`(?<service>_etcd-server(?:-ssl)?)\._tcp(?:\.(?<domain>[\w.-]*?)\.?)?`;
+const NUMBERS = String.raw`(?<first>\d+)\s+(?<second>\d+)\s+(?<third>\d+)\s+(?<target>[\w.-]+?)\.?(?:\s|$)`;
+const FORMATS: readonly RegExp[] = [
+  // A zone file and dig; host; nslookup.
+  new RegExp(String.raw`(?:^|\s)${SERVICE}(?:\s+\w+){0,2}?\s+SRV\s+${NUMBERS}`),
+  new RegExp(String.raw`(?:^|\s)${SERVICE} (?:has SRV record|\s*service =) ${NUMBERS}`),
+];
+/** dnsmasq: target and port come first. */
+const DNSMASQ = new RegExp(
+  String.raw`srv-host=${SERVICE},(?<target>[\w.-]+),(?<third>\d+)(?:,(?<first>\d+))?(?:,(?<second>\d+))?`,
+);
+
+function readRecord(line: LogLine): SrvRecord | [] {
+  const groups = [...FORMATS, DNSMASQ]
+    .map((format) => format.exec(line.raw)?.groups)
+    .find((each) => each !== undefined);
+  if (groups === undefined) return [];
+  const { service = '', domain = '', first = '0', second = '0', third = '', target = '' } = groups;
+  return { service, domain, numbers: [first, second, third], target, line };
+}
+
+const PEER_PORT = '2380';
+
+/** Peer port of the members: as the text has it, else the usual one. */
+function findPeerPort({ members, lines }: Evidence): string {
+  const own = members.flatMap((member) => getSettingUrls(member, 'initial-advertise-peer-urls'));
+  const typed = lines.flatMap(
+    ({ raw }) => /initial-advertise-peer-urls[= ]["']?https?:\/\/[^\s,"']+?:(\d+)/i.exec(raw)?.[1] ?? [],
+  );
+  return [...own.map(({ port }) => port), ...typed][0] ?? PEER_PORT;
+}
+
+const FAILS = /in SRV records|SRV discovery|querying DNS SRV|discovery-srv/i;
+
+/** SRV records that a text shows, compared with what etcd does with them: it takes port and target for a member's peer URL. */
+const detectWrongRecords: Check = (evidence) => {
+  const { lines } = evidence;
+  const failed = lines.filter(({ raw }) => FAILS.test(raw) && !/^--?discovery/.test(raw));
+  const port = findPeerPort(evidence);
+  const wrong = lines.flatMap(readRecord).filter(({ numbers: [, , third] }) => third !== port);
+  const [record] = wrong;
+  if (record === undefined || failed.length === 0) return [];
+  const { numbers, target, service, domain } = record;
+  const isMixed = numbers.slice(0, 2).includes(port);
+  const right = `${service}._tcp${domain === '' ? '' : `.${domain}.`} IN SRV 0 0 ${port} ${target}${target.includes('.') ? '.' : ''}`;
+  return {
+    title: isMixed
+      ? t`The SRV records have their numbers in the wrong order, so etcd reads port {wrong}`
+      : t`The SRV records name port {wrong}, and the members reach each other at {port}`,
+    text: [
+      t`${formatList(unique(wrong.map((each) => each.target)))}: the records say port ${numbers[2]}.`,
+      ...failed.slice(0, 1).map(quoteLine),
+    ],
+    values: { wrong: numbers[2], port },
+    lines: failed,
+    instructions: [
+      t`The order is priority, weight, port, target. Write each record of {service} so, with the port of --initial-advertise-peer-urls: ${right}`,
+      t`Records of _etcd-client have the port for clients (2379) in the same place. Raise the zone’s serial number, reload the DNS server, and look at the answer before you start etcd again.`,
+    ].map((text) => text.replace('{service}', service)),
+    commands: [`dig +noall +answer SRV ${service}._tcp.${domain || 'DOMAIN'}`],
+  };
+};
+
+export const discoveryFailed: Cause = {
+  id: 'discovery-failed',
+  family: 'membership',
+  title: t`Bootstrap through a discovery service failed`,
+  explanation: t`At the first start members find each other through a discovery URL or SRV records. The service does not know the URL, or the records are missing. Listing the members in --initial-cluster needs no discovery.`,
+  patterns: [
+    {
+      match: /lookup (?<record>_etcd-server(?<tls>-ssl)?\S{0,64}\._tcp\.(?<domain>[\w.-]{1,253})) .{0,80}no such host/,
+      instructions: [
+        t`DNS has no SRV records {record}. For members with https:// the records must have this name with "-ssl", with the port 2380 and the members’ host names as targets. From _etcd-server without it etcd takes http://.`,
+        t`Create those, and remove the others. Or list all members in --initial-cluster: that needs no records.`,
+      ],
+      commands: ['dig +short SRV _etcd-server-ssl._tcp.{domain}', 'dig +short SRV _etcd-server._tcp.{domain}'],
+    },
+    {
+      match: /discovery: (?:size key (?:is bad|not found)|token not found|invalid (?:peer )?URL)|bad discovery cluster/,
+      on: 'text',
+      instructions: [
+        t`The service has no valid cluster under this URL: it is mistyped, too old, or was made without a size. Make a new one for the number of your members, and give it to all of them.`,
+        t`Or list all members in --initial-cluster: that needs no discovery service.`,
+      ],
+    },
+    {
+      match: /discovery: found duplicate name|member with duplicated name has/,
+      on: 'text',
+      instructions: t`Two members registered with the same --name ("default" without that flag). Give each a name of its own, make a new discovery URL, and start all of them with it: the service keeps what was registered.`,
+      commands: [({ settings }) => settings],
+    },
+    {
+      match: anyCaseOf([
+        /discovery failed to (?:get|join)/,
+        /(?:failed to|couldn't) resolve during SRV discovery/,
+        'error querying DNS SRV',
+        'SRV discovery failed',
+        'discovery URL should not be set',
+        'cannot find local etcd member',
+        /(?:no such host|error).{0,60}_etcd-(?:server|client)/,
+      ]),
+      on: 'text',
+      when: ({ raw }) => !/ignored since/.test(raw),
+    },
+  ],
+  checks: [detectWrongRecords],
+  leadsTo: DOWN,
+  instructions: t`Use --initial-cluster with all members, or correct the SRV records.`,
+  commands: ['dig +short SRV _etcd-server-ssl._tcp.DOMAIN'],
+};

@@ -1,0 +1,27 @@
+import { t } from '../../../base/language.ts';
+import { type Cause, DOWN } from '../types.ts';
+import { ASK_OTHERS, ASK_PEER, JOIN_WITHOUT_DISCOVERY, RESTART_DISCOVERY } from './shared.ts';
+
+/** What etcd says in the same breath, or the service's own answer. */
+const HAS_OTHER_REASON =
+  /duplicate(?:d)? (?:id|name)|registered with discovery|discovery: (?!cluster is full)\w|retrying in|SRV/i;
+
+export const discoveryFull: Cause = {
+  id: 'discovery-full',
+  family: 'membership',
+  title: t`The discovery URL was used before: its cluster has all its members`,
+  explanation: t`A discovery URL makes one cluster of a fixed size. Further members join the running cluster itself, and another cluster needs another URL.`,
+  patterns: [
+    { match: /discovery: cluster is full|discovery cluster (?:is )?full/, on: 'text', certainty: 'proved' },
+    // etcd says so of each failure that it has no other words for.
+    {
+      match:
+        /discovery token was already used|do not reuse (?:the )?discovery token|discovery token \S{1,300} was used, but failed/,
+      on: 'text',
+      when: (line, _match, lines) => !lines.some((each) => each !== line && HAS_OTHER_REASON.test(each.raw)),
+    },
+  ],
+  leadsTo: DOWN,
+  instructions: [ASK_OTHERS, JOIN_WITHOUT_DISCOVERY, RESTART_DISCOVERY],
+  commands: [ASK_PEER],
+};

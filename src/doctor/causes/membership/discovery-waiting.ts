@@ -1,0 +1,78 @@
+import { formatCount } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import type { LogLine } from '../../evidence.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import { listFacts } from '../../printed/later.ts';
+import { type Cause, type Check, DOWN } from '../types.ts';
+
+const WAITS = /found (?<found>\d+) peer\(s\), waiting for (?<missing>\d+) more/;
+/** The same since 3.4, with the numbers in fields; the second one is the service of API v3. */
+const WAITS_SINCE_34 =
+  /^(?:found peers from discovery server; waiting for more|waiting for peers from discovery service)$/;
+const IS_COMPLETE =
+  /found \d+ needed peer|found all needed peers|ready to serve client requests|became leader|elected leader/;
+const GIVES_UP = /discovery: |discovery failed|discovery token|registered with discovery/;
+const IS_SILENT = /deadline exceeded|timed? ?out|connection refused|cluster is unavailable|etcd cluster is un/i;
+
+/** etcd's own service, or any other one. */
+const SERVICE_URL = /https?:\/\/[^\s"'(),;]*?\/[0-9a-f]{16,64}\b/;
+
+const findDiscoveryUrl = judgeOnce((lines) => {
+  const named = lines.filter(({ raw }) => /discovery/i.test(raw));
+  return named.flatMap(({ raw }) => SERVICE_URL.exec(raw)?.[0] ?? [])[0];
+});
+
+interface Waiting {
+  line: LogLine;
+  found: number;
+  missing: number;
+}
+
+function readWaiting(line: LogLine): Waiting | undefined {
+  const { message, fields } = line;
+  const groups = WAITS.exec(message)?.groups;
+  if (groups !== undefined) return { line, found: Number(groups.found), missing: Number(groups.missing) };
+  if (!WAITS_SINCE_34.test(message)) return undefined;
+  const found = Number(fields['found-peers']);
+  const missing = Number(fields['needed-peers'] ?? Number(fields.clusterSize) - found);
+  return Number.isNaN(found + missing) || missing < 1 ? undefined : { line, found, missing };
+}
+
+/**
+ * The first start through a discovery service, as etcd's log tells it: who has registered, and who is awaited. A start that waits
+ * has not failed, and is not healthy: etcd answers no client yet.
+ */
+const detectDiscoveryWait: Check = ({ lines, printed = [] }) => {
+  const last = lines.flatMap((line) => readWaiting(line) ?? []).at(-1);
+  if (last === undefined) return [];
+  const after = lines.slice(lines.indexOf(last.line) + 1).filter(({ host }) => host === last.line.host);
+  const isOver = after.some(({ message, error }) => IS_COMPLETE.test(message) || GIVES_UP.test(`${message} ${error}`));
+  if (isOver || listFacts(printed, 'memberList').length > 0) return [];
+  const { found, missing, line } = last;
+  const size = found + missing;
+  const url = findDiscoveryUrl(lines);
+  return {
+    title: t`etcd waits for ${formatCount(missing, 'member')} to register with the discovery service, and answers no client until then`,
+    text: t`${found} of ${size} members have registered: the discovery URL was made for ${size}. etcd waits for ${missing} more.`,
+    certainty: line.isOwn ? 'proved' : 'likely',
+    hosts: line.host === undefined ? [] : [line.host],
+    values: { size: String(size), missing: String(missing), ...(url !== undefined && { url }) },
+    lines: [
+      ...lines.filter((each) => readWaiting(each) !== undefined),
+      ...lines.filter(({ raw, program }) => program !== 'etcd' && IS_SILENT.test(raw)),
+    ],
+  };
+};
+
+export const discoveryWaiting: Cause = {
+  id: 'discovery-waiting',
+  family: 'membership',
+  title: t`etcd waits for more members to register with the discovery service, and answers no client until then`,
+  explanation: t`A discovery URL is made for a number of members. Each one registers there at its first start and waits for the others; only when all are there they form the cluster. This is no failure: nothing is wrong with ports or certificates, and etcdctl times out because etcd has not begun to serve.`,
+  checks: [detectDiscoveryWait],
+  leadsTo: [...DOWN, 'silent-port', 'listens-elsewhere'],
+  instructions: [
+    t`Start etcd on the hosts that are missing ({missing}), with the same discovery URL.`,
+    t`If the cluster is to be smaller than {size}: make a new URL with the right size, and start all members with it. None of them has data yet, so nothing is lost. Listing all members in --initial-cluster needs no discovery service.`,
+  ],
+};

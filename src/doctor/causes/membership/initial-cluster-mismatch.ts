@@ -1,0 +1,73 @@
+import { t } from '../../../base/language.ts';
+import { etcdIsRunning } from '../../checks/contradictions.ts';
+import { checkMembers } from '../../checks/membership.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import { SETTING_REMEDIES } from '../remedies.ts';
+import { type Cause, DOWN } from '../types.ts';
+
+const lacksRecords = judgeOnce((lines) => lines.some(({ raw }) => /error querying DNS SRV/.test(raw)));
+
+export const initialClusterMismatch: Cause = {
+  id: 'initial-cluster-mismatch',
+  family: 'membership',
+  title: t`--initial-cluster does not fit the name and the peer URLs of this member`,
+  explanation: t`--initial-cluster lists each member once, as name=URL. The member looks for its --name there ("default" if it has none) and compares the URL with --initial-advertise-peer-urls (http://localhost:2380 if that is left out): scheme, host and port must be the same. Often one name has the domain and the other not, or a line was copied and not changed.`,
+  patterns: [
+    {
+      match: /couldn't find local name "(?<name>[^"]{0,60}[$%{][^"]{0,60})" in the initial cluster/,
+      on: 'text',
+      certainty: 'proved',
+      instructions: t`The name is literally {name}: nothing has replaced that variable. Write the host’s real name into --name and --initial-cluster. systemd replaces only variables of the unit’s Environment and EnvironmentFile, and %H by the host’s name.`,
+      commands: [({ settings }) => settings],
+    },
+    {
+      match: /couldn't find local name "default" in the initial cluster/,
+      on: 'text',
+      certainty: 'proved',
+      instructions: [
+        t`This member has no --name, so it is called "default". Start it with --name and the name that --initial-cluster has before this host’s URL.`,
+        '…',
+      ],
+    },
+    {
+      match: /couldn't find local name "(?<name>[^"]{0,120})" in the initial cluster/,
+      on: 'text',
+      certainty: 'proved',
+      summary: t`The name of HOST, "$1", does not occur in its --initial-cluster.`,
+    },
+    {
+      match:
+        /initial cluster .{0,2000} has duplicate url|has duplicate url|two members? with (?:same name|the given name)|member exists with identical ID/,
+      on: 'text',
+      certainty: 'proved',
+      summary: t`A name or a URL occurs twice in --initial-cluster of HOST.`,
+    },
+    // The default stands for a setting that is not there.
+    {
+      match: /-(?<flag>initial-(?:advertise-peer-urls|cluster))[= ]\[?(?:\w+=)?http:\/\/localhost:(?:2380|7001)/,
+      on: 'text',
+      certainty: 'proved',
+      when: ({ message }) => /missing from|do not match|must include/.test(message),
+      instructions: t`--{flag} is http://localhost:2380, as where it is not set. Set it: --initial-advertise-peer-urls is the URL at which the others reach this member, and --initial-cluster has the same one behind its name.`,
+      commands: [({ settings }) => settings],
+    },
+    {
+      match:
+        /-initial-cluster (?:has \S{1,300} but missing from|must include)|-initial-advertise-peer-urls has \S{1,300} but missing from|resolved urls: .{1,200} != |failed to resolve .{1,200} to match --initial-cluster|advertise URLs of \S{1,120} do not match in --initial-|has different advertised URLs in the cluster|forgot to set -?-?initial-(?:cluster|advertise-peer-urls)/,
+      on: 'text',
+      certainty: 'proved',
+      // That error compares the URLs with the cluster's member list.
+      // And without SRV records the list is not from --initial-cluster.
+      when: ({ raw }, _match, lines) => !/PeerURLs: no match found/.test(raw) && !lacksRecords(lines),
+    },
+  ],
+  checks: [checkMembers],
+  ruledOutBy: [etcdIsRunning],
+  suggestedBy: { 'member-added': 3 },
+  // Its list then differs from the others’ lists.
+  leadsTo: [...DOWN, 'cluster-id-mismatch', 'no-existing-cluster'],
+  instructions: t`List each member once in --initial-cluster, with exactly its --name and its --initial-advertise-peer-urls, letter by letter.`,
+  commands: [({ settings }) => settings, 'cat /etc/etcd/etcd.conf'],
+  fixedBy: 'replay',
+  remedies: SETTING_REMEDIES,
+};

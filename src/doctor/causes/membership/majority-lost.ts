@@ -1,0 +1,281 @@
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { getQuorum } from '../../../etcd/members.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { detectJoinedAndGone } from '../../checks/joining.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Evidence, LogLine } from '../../evidence.ts';
+import { listFacts } from '../../printed/later.ts';
+import { listSentences, parseUrl } from '../../queries.ts';
+import { type Cause, type Check, ifQuorumLost, type Remedy, type RemedyStep } from '../types.ts';
+import { FOR_GOOD, findGoneForGood, MEMBER_WORDS } from './shared.ts';
+
+interface Count {
+  /** 0: not known, and yet too few are left. */
+  total: number;
+  /** Members that are gone or do not answer. */
+  down: number;
+  /** Names or addresses of those, where known. */
+  hosts: string[];
+  evidence: string[];
+  /** The sentence that counts them says that they do not come back. */
+  isForGood?: boolean;
+}
+
+const NUMBERS: Readonly<Record<string, number>> = { one: 1, two: 2, both: 2, three: 3, four: 4, five: 5, seven: 7 };
+const N = `(?:one|two|both|three|four|five|seven|[1-9])`;
+
+const toNumber = (word = ''): number => NUMBERS[word.toLowerCase()] ?? Number(word);
+
+const GONE = `(?:lost|burned|burnt|gone|down|off|dead|died|deleted|destroyed|terminated|crashed|failed|broken|stopped|unreachable|offline|wiped|removed|shut|(?:do not|don['’]t|won['’]t|will not|fail to|cannot|can['’]t) (?:\\w+ )?start)`;
+/** "2 of our 3 VMs were deleted", "lost two out of three masters" */
+const SOME_GONE = new RegExp(
+  String.raw`(?<before>\b${GONE}\b[^.;]{0,20}?)?\b(?<down>${N}) (?:out )?of (?:the |our |my |all )*(?<total>${N})\b(?<after>[^.;]{0,60}?\b${GONE}\b)?`,
+  'i',
+);
+const SIZE = new RegExp(String.raw`\b(?<total>${N})[- ](?:\w+[- ]){0,2}?${MEMBER_WORDS}\b`, 'gi');
+/** "one node of my three node cluster": the largest number is that of all. */
+const sizeOf = (text: string): number =>
+  Math.max(0, ...[...text.matchAll(SIZE)].map(({ groups }) => toNumber(groups?.total)));
+/** "2 nodes were powered off" */
+const MANY_GONE = new RegExp(String.raw`\b(?<down>${N}) (?:\w+ ){0,2}?${MEMBER_WORDS} (?:\w+ ){0,3}?${GONE}\b`, 'i');
+const ONE_GONE = new RegExp(
+  String.raw`\b(?:k3s|rke2)-uninstall\b|\b(?:power(?:ed|ing)? off|shut(?:ting|s)? ?down|stop(?:ped|ping)?|kill(?:ed|ing)?|turn(?:ed|ing)? off|lost|deleted|unplug(?:ged)?|(?:un|re-?)install(?:ed|ing)?) (?:\w+ ){0,3}?(?:one|node|member|master|server|machine|host|vm|the other)\w*\b|\b(?:one|other|second|first) (?:\w+ ){0,2}?(?:is|was|goes|went|gets|has) (?:\w+ )?${GONE}\b`,
+  'i',
+);
+/** "Only one node is left", "whichever of them remains operational" */
+const ONE_LEFT = new RegExp(
+  String.raw`\bonly (?:one|1|a single) (?:\w+ ){0,4}?(?:left|remain\w*|survive\w*|alive|running|operational|up)\b|\bwhich(?:ever)? (?:\w+ ){0,4}?remains?\b|\b(?:last|only) (?:remaining|surviving) ${MEMBER_WORDS}`,
+  'i',
+);
+/** "DC-A lost power", "the second site is down", "most masters went offline", "it lost its quorum" */
+const MOST_GONE = new RegExp(
+  String.raw`\b(?:lost|los(?:es|ing)|without|no) (?:\w+ ){0,2}?quorum\b|\b(?:more than half|most|(?:the |a )?majority) (?:of )?(?:[\w-]+ ){0,4}?${MEMBER_WORDS}\b[^.;]{0,20}?\b${GONE}\b|\b(?:dc|data ?cent(?:er|re)|site|zone|rack|region|az)\b[^.;]{0,20}?\b${GONE}\b`,
+  'i',
+);
+
+const IS_STUCK =
+  /no leader|timed? ?out|deadline exceeded|is starting a new election|became (?:pre-)?candidate|unhealthy|no machines to try|DCS is not accessible|Failed to get list of machines|No more machines|cluster is unavailable/i;
+const IS_DOWN = /refused|no route to host|i\/o timeout|failed to connect|host is down|unreachable/i;
+
+/** A printed member list, and the members of it that nothing answers for. */
+function countListed({ lines, printed = [] }: Evidence): Count | undefined {
+  const list = (listFacts(printed, 'memberList').at(-1)?.fact ?? []).filter(({ isLearner }) => !isLearner);
+  const failed = lines.filter(({ raw, isProse }) => !isProse && IS_DOWN.test(raw));
+  const gone = list.filter(({ name, clientUrls, peerUrls }) => {
+    const host = parseUrl(clientUrls[0] ?? peerUrls[0] ?? '')?.host;
+    return (
+      name !== '' && host !== undefined && failed.some(({ remote, raw }) => remote === host || raw.includes(`${host}:`))
+    );
+  });
+  const hosts = gone.map(({ name }) => name);
+  if (gone.length === 0) return undefined;
+  return {
+    total: list.length,
+    down: gone.length,
+    hosts,
+    evidence: [t`The member list has ${list.length} members, and nothing answers at ${formatList(hosts)}.`],
+  };
+}
+
+/** A member asks the others for their votes, and gets only its own. */
+function countVotes({ lines }: Evidence): Count | undefined {
+  const find = (pattern: RegExp): string[] =>
+    unique(lines.flatMap(({ raw }) => pattern.exec(raw)?.slice(1).find(Boolean) ?? []));
+  const asked = find(/sent (?:Msg(?:Pre)?Vote|vote) request to ([0-9a-f]{8,16})/);
+  const candidates = find(/([0-9a-f]{8,16}) (?:became (?:pre-)?candidate|is starting a new election)/);
+  const answered = find(/received (?:Msg(?:Pre)?VoteResp|vote) from ([0-9a-f]{8,16})/).filter(
+    (each) => !candidates.includes(each),
+  );
+  const hasLed = lines.some(({ raw }) =>
+    /became leader|elected leader|(?:MsgVoteResp|MsgPreVoteResp) rejection/.test(raw),
+  );
+  // Its other lines tell why it does not reach them.
+  const isExplained = lines.some(({ raw }) => /health check for peer|prober|could not connect/.test(raw));
+  const line = lines.find(({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request/.test(raw));
+  if (
+    isExplained ||
+    asked.length === 0 ||
+    answered.length > 0 ||
+    candidates.length !== 1 ||
+    hasLed ||
+    line === undefined
+  )
+    return undefined;
+  return {
+    total: asked.length + 1,
+    down: asked.length,
+    hosts: [],
+    evidence: [
+      t`This member asks for the votes of ${asked.length + 1} members, and gets only its own.`,
+      quoteLine(line),
+    ],
+  };
+}
+
+/** "[quorum:3] has received 2 MsgVoteResp votes and 0 vote rejections": some vote, and too few. */
+const VOTES =
+  /\[quorum: ?(?<quorum>\d+)\] has received (?<votes>\d+) (?:Msg(?:Pre)?VoteResp )?votes? and 0 vote rejections/;
+
+function countBallot(evidence: Evidence): Count | undefined {
+  const ballots = evidence.lines.filter(({ raw }) => VOTES.test(raw));
+  const read = ({ raw }: LogLine) => {
+    const { quorum, votes } = VOTES.exec(raw)?.groups ?? {};
+    return { quorum: Number(quorum), votes: Number(votes) };
+  };
+  const most = ballots.toSorted((a, b) => read(b).votes - read(a).votes)[0];
+  if (most === undefined) return undefined;
+  const { quorum, votes } = read(most);
+  const sizes = listSentences(evidence).map(sizeOf);
+  const total = sizes.find((size) => getQuorum(size) === quorum) ?? quorum * 2 - 1;
+  // A single vote is also that of a member which the others do not hear.
+  if (votes < 2 || votes >= quorum) return undefined;
+  return {
+    total,
+    down: total - votes,
+    hosts: [],
+    evidence: [t`${votes} members vote, and ${quorum} votes are needed for a leader.`, quoteLine(most)],
+  };
+}
+
+function countTold(evidence: Evidence): Count | undefined {
+  const prose = listSentences(evidence);
+  const some = prose.find((each) => {
+    const { before, after } = SOME_GONE.exec(each)?.groups ?? {};
+    return before !== undefined || after !== undefined;
+  });
+  const from = (...texts: string[]) => ({
+    hosts: [],
+    evidence: unique(texts).map((text) => t`You write: "${text}"`),
+    isForGood: texts.some((text) => FOR_GOOD.test(text)),
+  });
+  if (some !== undefined) {
+    const { down, total } = SOME_GONE.exec(some)?.groups ?? {};
+    return { total: toNumber(total), down: toNumber(down), ...from(some) };
+  }
+  const sized = prose.filter((each) => sizeOf(each) > 1).toSorted((a, b) => sizeOf(b) - sizeOf(a))[0];
+  const many = prose.find((each) => toNumber(MANY_GONE.exec(each)?.groups?.down) > 1);
+  const total = sizeOf(sized ?? '');
+  const gone = toNumber(MANY_GONE.exec(many ?? '')?.groups?.down);
+  if (many !== undefined && gone < total) return { total, down: gone, ...from(many) };
+  const left = prose.find((each) => ONE_LEFT.test(each));
+  if (left !== undefined) return { total, down: Math.max(0, total - 1), ...from(left) };
+  const site = prose.find((each) => MOST_GONE.test(each));
+  if (site !== undefined) return { total: 0, down: 0, ...from(site), isForGood: false };
+  const off = prose.find((each) => ONE_GONE.test(each));
+  return sized === undefined || off === undefined ? undefined : { total, down: 1, ...from(sized, off) };
+}
+
+/** Reasons that keep running members from each other. */
+const HAS_REASON = /x509|tls: |ID mismatch|no such host|address already in use|panic: |permanently removed|not match/i;
+const IS_UNNAMED = /no such host/;
+/** A connection that fails is no sign by itself: the others may work without that member. */
+const isStuck = ({ raw, isProse }: LogLine): boolean => !isProse && IS_STUCK.test(raw) && !IS_DOWN.test(raw);
+
+const REBUILD: readonly RemedyStep[] = [
+  t`See once more whether one of the lost hosts can start with its data: then the cluster works again, and nothing else is needed.`,
+  t`If none can, the member that is left has the only copy. Stop etcd there, and copy its whole data directory to another place before anything else.`,
+];
+const BY_FLAG = t`Then start it once with --force-new-cluster added to its settings: it keeps the data, and is a cluster of one. Take the flag out again, restart, and add new hosts one after another ("member add", an empty data directory, --initial-cluster-state=existing).`;
+const BY_K3S = t`Then run "server --cluster-reset" of K3s or RKE2 there: it keeps the data, and makes a cluster of one. Start the service as usual afterwards, and let new servers join with an empty server/db folder.`;
+const BY_MANIFEST = t`Then add --force-new-cluster to the command in /etc/kubernetes/manifests/etcd.yaml: etcd keeps the data, and is a cluster of one. Once it answers, take the flag out again, and let new control planes join with kubeadm.`;
+
+/** The copy of "etcdctl backup" knows the members of its old cluster, and is made to be started without them. */
+const FROM_BACKUP: Remedy = {
+  instructions: [
+    ifQuorumLost(
+      t`A copy that "etcdctl backup" made still waits for the members of the old cluster. It is started once with --force-new-cluster, which makes a cluster of one of it, with all its data.`,
+    ),
+    ifQuorumLost(
+      t`After that start take the flag out again, and set the new peer URL with "member update". Further hosts join with "member add".`,
+    ),
+    t`Keep the copy until all is well.`,
+  ],
+  commands: ['etcdctl member list', 'etcdctl cluster-health'],
+};
+
+const IS_COPY = /\b(?:copied|mov(?:ed|ing)|restor\w+|new (?:box|hardware|server|machine|host|vm))\b/i;
+const isFromBackup = (evidence: Evidence): boolean =>
+  evidence.lines.some(({ raw }) => /\betcdctl backup\b|--backup-dir\b/.test(raw)) &&
+  listSentences(evidence).some((each) => IS_COPY.test(each));
+
+function chooseSteps(evidence: Evidence, { total, hosts, isForGood }: Count): Remedy {
+  const { manager } = evidence;
+  if (isFromBackup(evidence)) return FROM_BACKUP;
+  const needed = total === 0 ? t`more than half of the` : t`${getQuorum(total)} of ${total}`;
+  const commands: Remedy['commands'] = [({ status }) => status, ({ log }) => log()];
+  if (isForGood) {
+    const rebuild = manager?.kind === 'k3s' ? BY_K3S : manager?.kind === 'static-pod' ? BY_MANIFEST : BY_FLAG;
+    return { instructions: [...REBUILD, ifQuorumLost(rebuild)], commands: ['etcdctl member list -w table'] };
+  }
+  return {
+    instructions: [
+      t`Start etcd on ${hosts.length > 0 ? formatList(hosts) : t`the other hosts`}: ${needed} members have to run and reach each other at their peer port (2380). Then the cluster works again, and no data is lost.`,
+      ...(total === 2 ? [t`Two members bear no failure, because both are needed. Add a third one once they run.`] : []),
+      ...(total > 2 && total % 2 === 0
+        ? [
+            t`${total} members bear no more failures than ${total - 1}. With half of them in each of two places the cluster stops with either place: use an odd number, and a third place for the last one.`,
+          ]
+        : []),
+      t`If etcd runs there, the end of its log has the reason why it does not answer. If a host never comes back, copy the data directory of one that is left before you change anything.`,
+    ],
+    commands,
+  };
+}
+
+const detectMajorityLoss: Check = inPastedText((evidence) => {
+  const { lines } = evidence;
+  const stuck = lines.filter(isStuck);
+  // The names of hosts that are gone for good go with them.
+  const isGone = findGoneForGood(evidence) !== undefined;
+  const hasReason = lines.some(({ raw }) => HAS_REASON.test(raw) && !(isGone && IS_UNNAMED.test(raw)));
+  if (stuck.length === 0 || hasReason) return [];
+  if ([detectJoinedAndGone(evidence)].flat().length > 0) return [];
+  const counts = [countListed(evidence), countBallot(evidence), countTold(evidence), countVotes(evidence)].flatMap(
+    (each) => each ?? [],
+  );
+  const lost = counts.filter(({ total, down }) => total === 0 || (down < total && total - down < getQuorum(total)));
+  const [count] = lost;
+  if (count === undefined) return [];
+  const told = lost.find(({ isForGood }) => isForGood) ?? count;
+  return {
+    ...(count.total > 0 && {
+      title: t`Too few members are left: ${getQuorum(count.total)} of ${count.total} have to run, or the cluster has no leader`,
+    }),
+    text: unique(lost.flatMap((each) => each.evidence)).slice(0, 3),
+    lines: [
+      ...stuck.filter(({ raw }) => !IS_UNNAMED.test(raw)),
+      ...lines.filter(({ raw, isProse }) => !isProse && IS_DOWN.test(raw)),
+    ],
+    ...chooseSteps(evidence, told),
+  };
+});
+
+export const majorityLost: Cause = {
+  id: 'majority-lost',
+  family: 'membership',
+  title: t`More than half of the members are gone, so the cluster has no leader`,
+  explanation: t`Each change, and each read that has to be up to date, needs the consent of more than half of the members: 2 of 2, 2 of 3, 3 of 5. With fewer the members that are left keep their data, and wait.`,
+  patterns: [
+    {
+      match: /all etcd pods are dead|lost quorum.*(?:etcd|cluster)|cluster is in failed state.*etcd/i,
+      on: 'text',
+      blames: 'nobody',
+      when: ({ isProse }) => isProse !== true,
+      title: t`All pods of this cluster are gone, and etcd-operator does not make it anew by itself`,
+      instructions: [
+        t`etcd-operator replaces single pods. If more than half are lost at once, their data is lost, too, unless the pods had persistent volumes.`,
+        ifQuorumLost(
+          t`With a backup: restore it with an EtcdRestore of the same name as the cluster. Without one, or if the data can be made again: delete the EtcdCluster, and create it anew; it begins empty.`,
+        ),
+        t`etcd-operator is no longer developed. A StatefulSet with persistent volumes keeps its data when all pods end.`,
+      ],
+      commands: ['kubectl get etcdclusters,etcdbackups,etcdrestores', 'kubectl get pvc'],
+    },
+  ],
+  checks: [detectMajorityLoss],
+  leadsTo: ['member-down', 'peer-unreachable', 'silent-port'],
+  instructions: t`Start the members that are down. As soon as more than half of them run, the cluster works again.`,
+  commands: [({ status }) => status, ({ log }) => log()],
+};

@@ -1,0 +1,123 @@
+import { t } from '../../../base/language.ts';
+import { findListed, getQuorum } from '../../../etcd/members.ts';
+import { clusterIsHealthy, memberIsListed } from '../../checks/contradictions.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { detectJoinedAndGone, isListAllThereIs, isWithoutOnlyOther } from '../../checks/joining.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Evidence, LogLine } from '../../evidence.ts';
+import { ifText } from '../../log/whole-text.ts';
+import { listFacts } from '../../printed/later.ts';
+import { getMemberList } from '../../queries.ts';
+import { type Cause, type Check, ifQuorumLost, type Observation } from '../types.ts';
+
+const ROW = /^(?:\| )?[0-9a-f]{8,16}(?:(?:,| \|) (?<state>started|unstarted)\b|: name=(?<name>\S*) peerURLs=)/;
+
+/** A member list in the text has too few started members for a majority, and something timed out. */
+function hasLostQuorum(lines: readonly LogLine[]): boolean {
+  const rows = lines.map(({ raw }) => ROW.exec(raw)).filter((row) => row !== null);
+  const started = rows.filter(({ groups = {} }) => groups.state === 'started' || (groups.name ?? '') !== '').length;
+  const isStuck = lines.some(({ raw }) => /deadline exceeded|timed out|no leader|unhealthy/.test(raw));
+  return isStuck && started <= rows.length / 2;
+}
+
+/** A voting member counts from the moment it is added. It has no name before its first start (membership.Member, IsStarted). */
+function detectUnstartedMember(evidence: Evidence): Observation[] {
+  const { members } = evidence;
+  const voters = getMemberList(evidence).filter(({ isLearner }) => !isLearner);
+  // With a quorum the new member can still start.
+  if (members.some(({ sample }) => sample?.healthy === true)) return [];
+  const isAsked = members.some(({ sample }) => sample !== undefined);
+  if (!isAsked && voters.filter(({ name }) => name !== '').length >= getQuorum(voters.length)) return [];
+  return voters
+    .filter(({ name }) => name === '')
+    .map((entry) => ({
+      hosts: members.flatMap((member) => (findListed([entry], member) ? member.name : [])),
+      text: t`The member list has ${voters.length} voting members, so a quorum needs ${getQuorum(voters.length)}; the member with the peer URL ${entry.peerUrls.join(', ')} was added but never started.`,
+    }));
+}
+
+/** A member that was added waits for its first start, while the others work. */
+const detectFirstStart: Check = (evidence) => {
+  const list = listFacts(evidence.printed ?? [], 'memberList').at(-1)?.fact ?? [];
+  const waiting = list.filter(({ name }) => name === '');
+  const [member, ...others] = waiting;
+  const hasQuorum = list.length - waiting.length >= getQuorum(list.length);
+  if (member === undefined || others.length > 0 || !hasQuorum || !isListAllThereIs(evidence)) return [];
+  return {
+    title: t`The member at ${member.peerUrls[0] ?? ''} was added, and has not started yet`,
+    text: t`The other members work without it: ${list.length - 1} of ${list.length} run.`,
+    instructions: [
+      t`Start etcd on that host with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. K3s and RKE2 do that by themselves when they start with --server and without an old server/db folder.`,
+      t`If it does not stay up, the last lines of its log on that host have the reason.`,
+    ],
+    commands: [({ status }) => status, ({ log }) => log()],
+  };
+};
+
+const ADDED =
+  /^Member +(?<id>[0-9a-f]{8,16}) added to cluster|^Added member named \S+ with ID (?<old>[0-9a-f]{8,16}) to cluster/;
+const STUCK = /deadline exceeded|request timed out|no leader|cluster is unavailable/;
+
+/** A command of the text added a member, and from then on the cluster answers none. */
+const detectAddedAndStuck: Check = inPastedText(({ lines, printed = [] }) => {
+  const rows = lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
+  const at = rows.findIndex(({ raw }) => ADDED.test(raw));
+  const added = rows[at];
+  const stuck = rows
+    .slice(at + 1)
+    .filter(({ raw, program, isProse }) => program !== 'etcd' && !isProse && STUCK.test(raw));
+  const hasReason = lines.some(({ raw }) => /x509|tls: |ID mismatch/.test(raw));
+  if (added === undefined || stuck.length === 0 || hasReason) return [];
+  if (listFacts(printed, 'memberList').some(({ fact }) => fact.length > 2)) return [];
+  const url = lines.flatMap(({ raw }) => /\bmember add\b.*?(https?:\/\/[^\s"',]+)/.exec(raw)?.[1] ?? [])[0];
+  return {
+    title: t`The new member counts already, but does not run: the cluster has lost its quorum`,
+    text: [quoteLine(added), ...stuck.slice(0, 1).map(quoteLine)],
+    lines: stuck,
+    instructions: [
+      url === undefined
+        ? t`Start etcd on the new host: with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. As soon as it runs, the cluster answers again. Removing it needs the quorum, too.`
+        : t`Start etcd at ${url}, as "member add" said: with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. As soon as it runs, the cluster answers again. Removing it needs the quorum, too.`,
+      t`If that address was mistyped: give it to the new host as a second one for this while (ip address add). Once both run, correct it with "member update".`,
+      t`If that is not possible, and there was one member before: stop it, and copy its data directory, which is the only copy.`,
+      ifQuorumLost(
+        t`Then start it once with --force-new-cluster, and after that without it: it keeps the data, and is a cluster of one again.`,
+      ),
+    ],
+  };
+});
+
+export const memberNotStarted: Cause = {
+  id: 'member-not-started',
+  family: 'membership',
+  title: t`A member was added but never started, so the cluster lost its quorum`,
+  explanation: t`A member counts towards the quorum as soon as it is added, not from its first start. In a cluster of one the second member breaks the quorum at once; in a cluster of three with one down a fourth does.`,
+  confusedWith: {
+    'member-down': t`If every member of the list has a name, all were started before and one is not running now.`,
+  },
+  patterns: [
+    // Rows of "member list": etcdctl 3, also as a table, and 2.
+    {
+      match: /^(?:\| )?[0-9a-f]{8,16}(?:,| \|) unstarted\b|^[0-9a-f]{8,16}: name= peerURLs=/,
+      blames: 'nobody',
+      when: ifText(hasLostQuorum),
+    },
+    {
+      match: /sent (?:Msg(?:Pre)?Vote|vote) request to [0-9a-f]{8,16}/,
+      blames: 'nobody',
+      when: ifText(isWithoutOnlyOther),
+    },
+  ],
+  checks: [detectUnstartedMember, detectAddedAndStuck, detectJoinedAndGone, detectFirstStart],
+  ruledOutBy: [memberIsListed, clusterIsHealthy],
+  suggestedBy: { 'member-added': 5 },
+  leadsTo: ['member-down', 'silent-port', 'peer-unreachable'],
+  instructions: [
+    t`Before anything else, stop etcd on the member that has the data, and copy its data directory: it may be the only copy.`,
+    t`If the new member can run at the peer URL that it was added with, start both, the new one with --initial-cluster-state=existing and all members in --initial-cluster. That restores the quorum. Removing the new member needs a quorum, too, so it is not possible before.`,
+    ifQuorumLost(
+      t`If it cannot (a wrong address) and there was one member before: start that one once with --force-new-cluster, then without it, and add the new member with the right address. As a learner (--learner) it does not count until it is promoted.`,
+    ),
+  ],
+  approach: t`Start the member that was added, or undo its addition.`,
+};

@@ -1,0 +1,162 @@
+import { t } from '../../../base/language.ts';
+import { formatMemberId } from '../../../etcd/members.ts';
+import { etcdIsRunning, memberIsListed } from '../../checks/contradictions.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { checkMembers } from '../../checks/membership.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import { ifText } from '../../log/whole-text.ts';
+import { listFacts } from '../../printed/later.ts';
+import { listSentences } from '../../queries.ts';
+import { ADD_MEMBER, MOVE_DATA, REJOIN_REMEDIES, REPLACE_WITH_PROFILE } from '../remedies.ts';
+import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost } from '../types.ts';
+import { isOfStartScript, PERMANENTLY_REMOVED } from './shared.ts';
+
+/** The member was added again, and only its former data is in the way. */
+const detectFormerData: Check = inPastedText(({ lines }) => {
+  const removed = lines.filter(({ raw }) => PERMANENTLY_REMOVED.test(raw));
+  const listed = lines.find(({ raw }) => /\bunstarted\b/.test(raw));
+  if (removed.length === 0 || listed === undefined) return [];
+  return {
+    title: t`The member was added again, but starts with the data of its removed self`,
+    text: [...removed.slice(0, 1).map(quoteLine), quoteLine(listed)],
+    lines: removed,
+    instructions: [
+      ifOthersHealthy(
+        t`The member list has its new entry, which waits for its first start. etcd never takes the old data back, as it says itself: put that directory aside, and keep it until all is well.`,
+      ),
+      t`Then start etcd with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. It copies the data from the others.`,
+    ],
+    commands: ['etcdctl --endpoints=PEER:2379 member list', ({ settings }) => settings],
+  };
+});
+
+/** A pod whose name the member list lacks, although those that run are in it by theirs. */
+const detectUnlistedPod: Check = ({ printed = [] }) => {
+  const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
+  const isListed = (pod: string): boolean => list.some(({ name }) => name === pod);
+  const pods = listFacts(printed, 'services').flatMap(({ fact }) => fact);
+  if (!pods.some(({ name, isRunning }) => isRunning && isListed(name))) return [];
+  return pods
+    .filter(({ name, isRunning }) => !isRunning && !isListed(name) && /-\d+$/.test(name))
+    .map(({ name }) => ({
+      text: t`${name} does not run, and the member list has only ${list.map((each) => each.name).join(', ')}.`,
+      hosts: [name],
+    }));
+};
+
+const CALLS =
+  /failed to find (?:member|remote peer)(?: (?<old>[0-9a-f]{8,16}))? in cluster|"remote-peer-id-from": ?"(?<id>[0-9a-f]{8,16})"/g;
+const IS_WELL = /\b(?:healthy|works?|working|fine|all started|exactly|only our)\b/i;
+
+/** A host that is in no member list goes on calling a cluster that works. */
+const detectStranger: Check = inPastedText((evidence) => {
+  const { lines, printed = [] } = evidence;
+  const calls = lines.filter(({ raw }) => /failed to find (?:member|remote peer)/.test(raw));
+  const ids = calls.flatMap(({ raw }) =>
+    [...raw.matchAll(CALLS)].flatMap(({ groups }) => groups?.old ?? groups?.id ?? []),
+  );
+  const listed = listFacts(printed, 'memberList').flatMap(({ fact }) => fact.map(({ id }) => formatMemberId(id)));
+  const [id] = ids.filter((each) => !listed.includes(each));
+  const well = listSentences(evidence).find((each) => IS_WELL.test(each));
+  if (id === undefined || (well === undefined && listed.length === 0)) return [];
+  if (lines.some(({ raw, isProse }) => isProse !== true && /ID mismatch|no leader|x509|refused|panic/i.test(raw)))
+    return [];
+  return {
+    title: t`A host that is not in the member list goes on calling this cluster`,
+    text: [t`${id} calls, and is no member.`, ...calls.slice(0, 1).map(quoteLine)],
+    values: { id },
+    lines: calls,
+    instructions: [
+      t`The cluster refuses it, so its own data is safe. Mostly it is a member that was removed and still runs, or one of another cluster that was started with addresses of this one.`,
+      t`Find its address among the connections to port 2380: each one that belongs to no member. Stop etcd there, or correct its --initial-cluster.`,
+    ],
+    commands: ['sudo ss -tn sport = :2380', 'etcdctl member list'],
+  };
+});
+
+export const memberRemoved: Cause = {
+  id: 'member-removed',
+  family: 'membership',
+  title: t`The member was removed from the cluster and still runs with its old data`,
+  explanation: t`The cluster never accepts the identity of a removed member again. Add it as a new member and start it with an empty data directory. If you have emptied one already, etcd uses another: its --data-dir, or the folder that a container has there.`,
+  patterns: [
+    {
+      match:
+        /the member has been permanently removed|rejected (?:stream|Raft message) from (?:remote peer because it was |removed )|it was removed|the member has been removed|data-dir used by this member must be removed|membership: ID removed/,
+      on: 'text',
+      certainty: 'proved',
+      blames: 'nobody',
+    },
+    {
+      match: /panic: removed all voters/,
+      blames: 'nobody',
+      title: t`The data is that of a removed member, of which no new cluster can be made`,
+      instructions: [
+        ifQuorumLost(
+          t`Start --force-new-cluster on data of a member that is still in the cluster, or restore a snapshot. While more than half of the members run, neither is needed.`,
+        ),
+        t`To let this host join again, add it as a new member, and start it with an empty data directory.`,
+      ],
+    },
+    // K3s and RKE2: this server's name is no longer in the member list.
+    {
+      match:
+        /this server is an? not a member of the etcd cluster\. Found \[(?<has>.{0,2000}?)\], expect: (?<name>[\w.-]{1,253})=/,
+      when: (_line, { groups }) => !` ${groups?.has}`.includes(` ${groups?.name}=`),
+    },
+    {
+      match: /^removed member$/,
+      on: 'text',
+      blames: 'nobody',
+      when: ({ fields }) =>
+        fields['local-member-id'] !== undefined && fields['local-member-id'] === fields['removed-remote-peer-id'],
+    },
+    // The start script of a container asks for the member that its volume names.
+    {
+      match: /etcdserver: member not found/,
+      on: 'text',
+      blames: 'nobody',
+      when: ifText(isOfStartScript),
+      instructions: [
+        t`Bitnami’s image takes a member out of the list when its pod stops, and keeps the old ID on the pod’s volume (member_id). So it looks for a member that is not there any more. Keep the volumes of all other pods: they have the data.`,
+        ifOthersHealthy(
+          t`Delete the volume claim of this pod alone, then the pod: with an empty volume it joins as a new member, and copies the data.`,
+        ),
+      ],
+      commands: [
+        ({ log }) => log(),
+        'kubectl exec OTHER_POD -- etcdctl member list',
+        ifOthersHealthy('kubectl delete pvc data-POD'),
+      ],
+    },
+    {
+      match:
+        /streaming request ignored \(ID mismatch|ignored streaming request; ID mismatch|to mismatch member|member ID mismatch/i,
+      on: 'text',
+      blames: 'nobody',
+    },
+  ],
+  checks: [checkMembers, detectFormerData, detectUnlistedPod, detectStranger],
+  ruledOutBy: [memberIsListed, etcdIsRunning],
+  suggestedBy: { restored: 6, 'host-remade': 4, 'disk-lost': 4, 'member-removed': 1 },
+  leadsTo: DOWN,
+  instructions: [
+    t`If it is to stay out, stop and disable the service.`,
+    t`If it was added again: it still finds its old data. See which directory its settings name.`,
+    ifOthersHealthy(
+      t`Otherwise add it again, move its data directory away, and start it with --initial-cluster-state=existing.`,
+    ),
+  ],
+  commands: [ADD_MEMBER, MOVE_DATA],
+  approach: t`Keep the removed member stopped, or add it again as a new member.`,
+  remedies: {
+    ...REJOIN_REMEDIES,
+    profile: {
+      instructions: [
+        t`If it is to stay out, stop and disable the service.`,
+        ifOthersHealthy(t`Otherwise put a new member in its place; its old data is moved aside.`),
+      ],
+      commands: [REPLACE_WITH_PROFILE],
+    },
+  },
+};

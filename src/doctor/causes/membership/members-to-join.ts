@@ -1,0 +1,44 @@
+import { t } from '../../../base/language.ts';
+import { readInitialCluster } from '../../log/pasted-settings.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import { type Cause, DOWN } from '../types.ts';
+
+/** "etcdctl member add" prints lists that grow by one. Returns the members that the longer ones add, in that order. */
+const listNewcomers = judgeOnce((lines) => {
+  const lists = lines.map(readInitialCluster).filter((each) => each.length > 0);
+  const sorted = lists.toSorted((a, b) => a.length - b.length);
+  const grows = sorted.every((list, index) => {
+    const before = sorted[index - 1] ?? [];
+    return index === 0 || (list.length === before.length + 1 && before.every((each) => list.includes(each)));
+  });
+  if (!grows || !lines.every(({ error }) => error === '')) return [];
+  return sorted.slice(1).flatMap((list, index) => list.filter((each) => !sorted[index]?.includes(each)));
+});
+
+export const membersToJoin: Cause = {
+  id: 'members-to-join',
+  family: 'membership',
+  title: t`Members are about to join, and their lists are right: each has one member more than the one before`,
+  explanation: t`A member that joins takes the cluster’s ID from the running members, so its --initial-cluster may differ from theirs. It holds the members so far and the new one.`,
+  patterns: [
+    {
+      match: /(?:--initial-cluster-state[= ]|\bETCD_INITIAL_CLUSTER_STATE=)["']?existing/,
+      blames: 'nobody',
+      when: (line, _match, lines) => {
+        const last = readInitialCluster(line).at(-1);
+        return last !== undefined && last === listNewcomers(lines)[0];
+      },
+      values: (_match, line) => {
+        const [name = '', url = ''] = readInitialCluster(line).at(-1)?.split('=') ?? [];
+        return { name, url };
+      },
+    },
+  ],
+  suggestedBy: { 'member-added': 2 },
+  leadsTo: DOWN,
+  isHarmless: true,
+  instructions: [
+    t`Next: on a running member, add {name} with "etcdctl member add" and the peer URL {url}. Then start {name} with its list and an empty data directory.`,
+    t`Wait until it is healthy before you add another one. The running members and their data stay as they are.`,
+  ],
+};

@@ -1,0 +1,78 @@
+import { formatList, pluralize } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { etcdIsRunning } from '../../checks/contradictions.ts';
+import { formatNames, isJoining, isNew } from '../../checks/membership.ts';
+import type { Evidence } from '../../evidence.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import { type Cause, DOWN, type Observation } from '../types.ts';
+
+const NO_CLUSTER =
+  /could not retrieve cluster information from the given (?:URLs|urls)|failed to get cluster from remote peers|cannot fetch cluster info from peer urls|failed to get raft cluster member\(s\) from the given (?:URLs|urls)/;
+
+/** The other members are running, but their TLS handshakes failed: that is the cause then. */
+const listRefusedHosts = judgeOnce(
+  (lines) =>
+    new Set(
+      lines
+        .filter(({ message, error }) => /get cluster response/.test(message) && /x509|tls: /.test(error))
+        .map(({ host }) => host),
+    ),
+);
+
+/** The state is "existing" without data, but no member can be joined: the others are stopped, or join as well. */
+function detectMissingCluster({ members }: Evidence): Observation | [] {
+  const joining = members.filter((member) => isNew(member) && isJoining(member));
+  const others = members.filter((member) => !joining.includes(member));
+  if (joining.length === 0 || others.some(({ notRunning }) => notRunning === undefined)) return [];
+  const stopped = formatList(others);
+  const rest =
+    others.length === 0
+      ? ''
+      : pluralize(others.length, t`, and ${stopped} is not running`, t`, and ${stopped} are not running`);
+  const text = t`${formatNames(joining)}: --initial-cluster-state=existing and no data${rest}, so there is no cluster to join.`;
+  return { hosts: joining.map(({ name }) => name), text };
+}
+
+export const noExistingCluster: Cause = {
+  id: 'no-existing-cluster',
+  family: 'membership',
+  title: t`The member should join an existing cluster, but none of its members answers`,
+  explanation: t`With --initial-cluster-state=existing a member asks the others for the member list before it starts. No member answered: either none is running (a new cluster needs the state "new" on every member), or each call failed. Earlier log lines give the reason ("failed to get cluster response").`,
+  patterns: [
+    // K3s serves this path only if it runs etcd.
+    {
+      match: /(?<first>https?:\/\/[\w.[\]:-]+)\/db\/info: 404|failed to get etcd cluster info/,
+      certainty: 'proved',
+      title: t`The first server of K3s has no etcd, so no second server can join`,
+      instructions: [
+        t`On the first server, back up /var/lib/rancher/k3s/server, add cluster-init: true to /etc/rancher/k3s/config.yaml, and restart the service. K3s 1.22 and later then migrate the data from SQLite to etcd.`,
+        t`Once it is Ready, start the second server again. With an external database give both the same --datastore-endpoint in place of --server.`,
+      ],
+      commands: ['sudo ls /var/lib/rancher/k3s/server/db', 'kubectl get nodes -o wide'],
+    },
+    { match: NO_CLUSTER, on: 'text' },
+    {
+      match: NO_CLUSTER,
+      on: 'text',
+      certainty: 'proved',
+      when: ({ host }, _match, lines) => !listRefusedHosts(lines).has(host),
+    },
+  ],
+  checks: [detectMissingCluster],
+  ruledOutBy: [etcdIsRunning],
+  leadsTo: DOWN,
+  instructions: [
+    t`New cluster: set --initial-cluster-state=new on all members. Existing cluster: fix the error in the earlier log lines, then start the member again.`,
+    t`If the error is EOF, the member that was asked closed the connection: its log at the same second has the reason, next to "rejected connection".`,
+  ],
+  fixedBy: 'replay',
+  remedies: {
+    k3s: {
+      instructions: [
+        t`The server that was asked closed the connection or did not answer. Its log at the same second shows why: look for "rejected connection", and for the address that this server calls from.`,
+        t`Check for a proxy or a load balancer between the servers, and that all of them were started with the same token.`,
+      ],
+      commands: [({ log }) => `${log(200)} | grep -i "rejected connection"`],
+    },
+  },
+};

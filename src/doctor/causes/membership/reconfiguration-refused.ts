@@ -1,0 +1,151 @@
+import { t } from '../../../base/language.ts';
+import { formatMemberId } from '../../../etcd/members.ts';
+import { anyOf } from '../../any-of.ts';
+import { clusterIsHealthy } from '../../checks/contradictions.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import { listFacts } from '../../printed/later.ts';
+import { listSentences } from '../../queries.ts';
+import { type Cause, type Check, ifOthersHealthy, onlyIf, type Remedy } from '../types.ts';
+
+const SEVERAL =
+  '(?:second|2nd|third|3rd|two|both|others?|all|three|remaining|several|nodes|servers|masters|control[- ]planes)';
+const TOGETHER =
+  '(?:at (?:the )?(?:very )?(?:same|one) (?:time|moment)|simultaneously|at once|in parallel|concurrently)';
+const JOIN = String.raw`(?:join\w*|start\w*|add\w*|boot\w*|install\w*|creat\w*|provision\w*|deploy\w*|launch\w*|bring\w*|run\w*)`;
+const JOINS_TOGETHER = [
+  new RegExp(String.raw`\b${JOIN}\b[^.;]{0,60}\b${SEVERAL}\b[^.;]{0,60}\b${TOGETHER}\b`, 'i'),
+  new RegExp(String.raw`\b${SEVERAL}\b[^.;]{0,60}\b${JOIN}\b[^.;]{0,60}\b${TOGETHER}\b`, 'i'),
+  new RegExp(String.raw`\b${TOGETHER}\b[^.;]{0,60}\b${JOIN}\b[^.;]{0,60}\b${SEVERAL}\b`, 'i'),
+];
+/** Before those words: it is not what happened. */
+const IS_DENIED = /(?:\b(?:not|never|without|instead of|avoid)|n['’]t) (?:\w+ )?$/i;
+
+const joinsTogether = (sentence: string): boolean =>
+  JOINS_TOGETHER.some((pattern) => {
+    const found = pattern.exec(sentence);
+    return found !== null && !IS_DENIED.test(sentence.slice(0, found.index));
+  });
+
+/** What a server says that waits for its own etcd. */
+const WAITS =
+  /(?:127\.0\.0\.1|localhost|\[::1\]):(?:2379|2380|6443|6444|9345)\b.{0,200}refused|data store connection|to be ready|deadline exceeded|rbac role|unhealthy cluster|too many learner|count is unequal|not enough started|request timed out/;
+const HAS_OTHER_REASON = /x509|tls: |permission denied|no space|ID mismatch|panic: /i;
+
+const OF_K3S: Remedy = {
+  instructions: [
+    t`Let one server finish: it has to be Ready in the list of nodes. Then start the next one, and wait for that one, too. The first server and its data stay as they are.`,
+    t`The server that hangs: restart its service once the others are Ready.`,
+    ifOthersHealthy(
+      t`If it still does not join, stop it, delete its node (K3s and RKE2 take its entry out of etcd with it), rename its own folder server/db, and start it again.`,
+    ),
+  ],
+  commands: ['kubectl get nodes -o wide', ({ restart }) => restart, ({ log }) => log()],
+};
+const OF_ANY: Remedy = {
+  instructions: [
+    t`Let one new member finish first: "started" in the member list, and healthy. Then add and start the next one. With kubeadm: run "kubeadm join" on one host after another.`,
+    t`The one that failed: once the others are healthy, repeat its join.`,
+  ],
+  commands: ['etcdctl member list', 'etcdctl endpoint health --cluster'],
+};
+
+/** Several hosts join at the same time, and etcd takes one new member after another. */
+const detectJoinedTogether: Check = inPastedText((evidence) => {
+  const { lines, manager, told = [] } = evidence;
+  const joining = listSentences(evidence).find(joinsTogether);
+  const waiting = lines.filter(({ raw, isProse }) => isProse !== true && WAITS.test(raw));
+  const isTrouble = told.some(({ event }) => event === 'complains');
+  if (joining === undefined || waiting.length === 0 || !isTrouble) return [];
+  if (lines.some(({ raw, isProse }) => isProse !== true && HAS_OTHER_REASON.test(raw))) return [];
+  return {
+    title: t`Several hosts joined at the same time: etcd takes one new member after another`,
+    text: t`You write: "${joining}"`,
+    lines: waiting,
+    ...(manager?.kind === 'k3s' ? OF_K3S : OF_ANY),
+  };
+});
+
+/** etcd answered, and could not bring the change to more than half of its members. */
+const STUCK =
+  /error trying to (?:add|remove|update|promote) member \S{1,40}: (?:context deadline|client: etcd cluster is un)|etcdserver: request timed out/;
+const CHANGES_MEMBERS =
+  /\betcdctl\b.*\bmember (?:add|remove|update|promote)\b|trying to (?:add|remove|update|promote) member/;
+
+/** With a member list the text shows which members are missing. */
+const detectStuckChange: Check = inPastedText(({ lines, members }) => {
+  const stuck = lines.filter(({ raw, program }) => program !== 'etcd' && STUCK.test(raw));
+  const isTyped = lines.some(({ raw }) => CHANGES_MEMBERS.test(raw));
+  const hasReason = lines.some(({ raw }) => /x509|tls: |connection refused/.test(raw));
+  if (stuck.length === 0 || !isTyped || hasReason || members.length > 0) return [];
+  return {
+    title: t`Without more than half of its members the cluster can neither add nor remove one`,
+    text: stuck.slice(0, 2).map(quoteLine),
+    lines: lines.filter(({ raw, program }) => program !== 'etcd' && (STUCK.test(raw) || /context deadline/.test(raw))),
+    instructions: [
+      t`A change of members needs the votes of more than half of them: 2 of 3, 3 of 5. Start etcd on the hosts that are down first. Then repeat the command.`,
+      t`If they are gone for good, copy the data directory of one that is left before anything else: it may be the only copy. A cluster of one is then made of it, and the others join that as new members.`,
+    ],
+    commands: ['etcdctl endpoint status --cluster -w table'],
+  };
+});
+
+const REFUSES = /not enough started members|unhealthy cluster/;
+
+/** The list shows which member the cluster waits for. */
+const detectWaitedFor: Check = inPastedText(({ lines, printed = [] }) => {
+  const refused = lines.filter(({ raw }) => REFUSES.test(raw));
+  const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
+  const [member, ...others] = list.filter(({ name }) => name === '');
+  if (refused.length === 0 || member === undefined || others.length > 0) return [];
+  const url = member.peerUrls[0] ?? '';
+  return {
+    title: t`The cluster takes no further member before the one at {url} has started`,
+    text: [
+      t`The member list has ${url}, which was added and has never started.`,
+      ...refused.slice(0, 1).map(quoteLine),
+    ],
+    values: { url },
+    lines: refused,
+    instructions: [
+      t`Start etcd on that host with an empty data directory, --initial-cluster-state=existing and all members in --initial-cluster. Once it is healthy, repeat your command.`,
+      t`If it will never run, take its entry out: it has no data, so nothing is lost.`,
+    ],
+    commands: [onlyIf('quorum', `etcdctl member remove ${formatMemberId(member.id)}`)],
+  };
+});
+
+export const reconfigurationRefused: Cause = {
+  id: 'reconfiguration-refused',
+  family: 'membership',
+  title: t`The cluster refuses to add or remove a member, because it could lose its quorum`,
+  explanation: t`A new member counts for the quorum as soon as it is added, even before it runs. So etcd refuses such a change while a member is unhealthy, or while one that was added has not started yet.`,
+  patterns: [
+    {
+      match: anyOf([
+        're-configuration failed due to not enough started members',
+        'etcdserver: unhealthy cluster',
+        /rejecting (?:member )?(?:add|remove|promote)/,
+        /[Rr]eject (?:add|remove|promote) member request/,
+        'not enough started members',
+        /error (?:adding|removing|updating|promoting) member/,
+        /failed to (?:add|remove|update|promote) a member/,
+        'Validation on configuration change failed',
+        'reconfigure breaks active quorum',
+        'unexpected response status when trying to join etcd cluster: 500',
+      ]),
+      on: 'text',
+      certainty: 'proved',
+      // A member that stops while the others are down cannot hand over its leadership.
+      when: ({ message }) => !/^leadership transfer failed|learner/.test(message),
+    },
+  ],
+  checks: [detectJoinedTogether, detectStuckChange, detectWaitedFor],
+  ruledOutBy: [clusterIsHealthy],
+  instructions: [
+    t`Start the member that was added last. Wait until all members are healthy, then repeat. A learner can be promoted when it has caught up.`,
+    t`Compare the member list with the hosts that run. An entry of a host that was reset, deleted or set up anew counts, too: only that entry has to leave the list.`,
+    ifOthersHealthy(t`If that member will never start, remove it.`),
+  ],
+  commands: ['etcdctl member list', 'etcdctl endpoint health --cluster'],
+};

@@ -1,0 +1,36 @@
+import { t } from '../../../base/language.ts';
+import type { Evidence } from '../../evidence.ts';
+import { detectManager } from '../../log/manager.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import { listSentences } from '../../queries.ts';
+
+export const ASK_OTHERS = t`First find out whether the other members run as a cluster: ask one of them for its member list.`;
+export const JOIN_WITHOUT_DISCOVERY = t`If they do, leave them as they are, and take --discovery out of this member’s settings: it only makes new clusters. Announce the member there with "member add" (if the list still has it without data, replace that entry), then start it with --initial-cluster and --initial-cluster-state=existing.`;
+export const RESTART_DISCOVERY = t`Only if no cluster has come up yet: make a new URL for the number of members that you have, and start all of them with it. A URL works once.`;
+export const ASK_PEER = 'etcdctl --endpoints=PEER:2379 member list';
+
+/** The start script of a container asks for the member that its volume names; no user typed that. */
+export const isOfStartScript = judgeOnce(
+  (lines) =>
+    ['pod', 'container'].includes(detectManager(lines)?.kind ?? '') &&
+    !lines.some(({ raw }) => /\betcdctl .*\bmember (?:remove|update|promote)\b/.test(raw)),
+);
+
+/** As a flag, a variable, a key or in words, and neither switched off nor denied. */
+export const IS_FORCED =
+  /(?<!(?:\b(?:not|never|without|no)|n['’]t) (?:\w+ ){0,2}-{0,2})force.new.cluster(?!["']?[=: ]+["']?false)/i;
+
+export const PERMANENTLY_REMOVED = /permanently removed from the cluster|data-dir used by this member must be removed/;
+
+export const MEMBER_WORDS = `(?:etcds?|nodes?|members?|masters?|servers?|machines?|hosts?|vms?|instances?|pods?|control[- ]planes?)`;
+
+/** Such a host does not come back with its data. */
+const ENDED = String.raw`(?:delet\w+|destroy\w+|terminated|wiped|formatted|dead|died|gone|for good|forever|burn(?:ed|t)|stolen|flooded|unrecoverable|irrecoverabl[ey]|no longer exists?|(?:un|re-?)install(?:ed|ing)?)`;
+export const FOR_GOOD = new RegExp(
+  String.raw`\b(?:k3s|rke2)-uninstall\b|\b${MEMBER_WORDS}\b[^.;]{0,60}?\b${ENDED}\b|\b${ENDED}\b[^.;]{0,30}?\b${MEMBER_WORDS}\b`,
+  'i',
+);
+
+/** The user's sentence, if there is one. */
+export const findGoneForGood = (evidence: Evidence): string | undefined =>
+  listSentences(evidence).find((each) => FOR_GOOD.test(each));

@@ -1,0 +1,183 @@
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { clusterIsHealthy, portIsOpen } from '../../checks/contradictions.ts';
+import { checkDials } from '../../checks/dials.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine } from '../../evidence.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import { listFacts } from '../../printed/later.ts';
+import { findCommand, isLoopback, isReachableAt, isWildcardAddress } from '../../queries.ts';
+import type { Cause, Check, Pattern, Remedy } from '../types.ts';
+
+/** kubeadm and K3s open it for Prometheus. */
+const METRICS_PORT: Pattern = {
+  match: /(?:--endpoints?[= ]|"target":")[^\s"]{0,120}:2381\b/,
+  blames: 'nobody',
+  when: ({ program }) => program !== 'etcd',
+  title: t`The client dials etcd’s port for metrics, which answers no other requests`,
+  instructions: t`Dial port 2379, with https, the CA, and a client’s certificate and key. On 2381 there are /metrics and /health alone.`,
+  commands: ['etcdctl --endpoints=https://127.0.0.1:2379 endpoint health'],
+};
+
+/** By port: whether each line of etcd's log, ss or netstat that has it open has it open for the host itself alone. */
+const listListeningPorts = judgeOnce((lines) => {
+  const ports = new Map<string, boolean>();
+  for (const { raw } of lines) {
+    if (!/listen/i.test(raw)) continue;
+    for (const [, port = ''] of raw.matchAll(/:(\d{1,5})\b/g)) {
+      const isLocal = raw.includes(`127.0.0.1:${port}`) || raw.includes(`localhost:${port}`);
+      ports.set(port, isLocal && ports.get(port) !== false);
+    }
+  }
+  return ports;
+});
+
+function listensLocally({ target = '', remote = '' }: LogLine, lines: readonly LogLine[]): boolean {
+  const port = /:(\d+)(?:\/|$)/.exec(target.replace(/^\w+:\/\//, ''))?.[1] ?? '';
+  return !/^(?:127\.|localhost$|::1$)/.test(remote) && listListeningPorts(lines).get(port) === true;
+}
+
+/** With the official images, which add no listen URL. */
+const RUNS_ETCD = /\b(?:docker|podman|nerdctl)\b.* (?:run|create)\b.*\betcd\b/;
+const PUBLISHES = /(?:\s(?:-p|--publish)[= ]?|^-\s+)["']?(?:[\d.]+:)?(?:\d+:)?(?<port>2379|4001)\b|\s-P\s/;
+const COMPOSE_IMAGE = /^image:\s*\S*\betcd\b/;
+/** Bitnami's start script sets all interfaces, and a client inside the container needs no port. */
+const IS_OPEN =
+  /listen[-_]client[-_]urls["']?[= :"'[]{1,4}(?!https?:\/\/(?:127\.|localhost|\[::1\])[^,\s"']*(?:[\s"']|$))|\bbitnami\b|--net(?:work)?[= ]host|network_mode:\s*["']?host|\s-(?:bind-)?addr[= ]|serving .{0,80} (?:0\.0\.0\.0|\[::\]):\d/i;
+const IS_INSIDE = /\bexec\b.{0,200}\betcdctl\b/;
+const FAILS =
+  /\b(?:error|fail(?:s|ed|ure|ing)?|refused|reset|unreachable|unhealthy|unavailable|timed? ?out|exceeded|can ?not|can't|could ?n[o']t|unable|Empty reply|does ?n[o']t (?:work|answer|respond|connect))\b/i;
+/** The port was reached, or the container did not start. */
+const IS_OTHER =
+  /x509|\btls: |certificate|etcdserver: |Error response from daemon|already (?:allocated|in use)|: 1\d\d: |\b40\d\b|not found/i;
+/** Nothing but the missing connection makes these. */
+const IS_CONNECTION =
+  /refused|reset|unreachable|not reachable|unavailable|timed? ?out|deadline exceeded|Empty reply|cannot sync|connection failed/i;
+
+function findPublished(lines: readonly LogLine[]): readonly LogLine[] | undefined {
+  const typed = findCommand(lines, /\b(?:docker|podman|nerdctl)\b.* (?:run|create)\b/);
+  if (RUNS_ETCD.test(typed.text) && PUBLISHES.test(typed.text)) return typed.rows;
+  const rows = lines.filter(({ raw }) => COMPOSE_IMAGE.test(raw) || /^-\s+["']?(?:\d+:)?2379\b/.test(raw));
+  return rows.some(({ raw }) => COMPOSE_IMAGE.test(raw)) && rows.length > 1 ? rows : undefined;
+}
+
+/** By default etcd listens on 127.0.0.1, which in a container is the container alone. So every client outside fails, in any words. */
+const detectContainerLoopback: Check = inPastedText(({ lines }) => {
+  const published = findPublished(lines);
+  if (published === undefined || lines.some(({ raw, level }) => level === 'fatal' || IS_OPEN.test(raw))) return [];
+  const isFailure = (line: LogLine): boolean =>
+    line.program !== 'etcd' && !published.includes(line) && FAILS.test(line.raw) && !IS_OTHER.test(line.raw);
+  const all = lines.filter(isFailure);
+  // A client inside the container needs no port. curl and others fail outside.
+  const failures = lines.some(({ raw }) => IS_INSIDE.test(raw)) ? all.filter(({ raw }) => /^curl: \(/.test(raw)) : all;
+  const unconnected = failures.filter(({ raw }) => IS_CONNECTION.test(raw));
+  const failed = unconnected[0] ?? failures[0];
+  if (failed === undefined) return [];
+  return {
+    title: t`In its container etcd listens on 127.0.0.1 alone, so the published port does not reach it`,
+    text: [t`The port is published, but etcd listens on 127.0.0.1 in its container.`, quoteLine(failed)],
+    lines: unconnected,
+    instructions: t`Start etcd with --listen-client-urls=http://0.0.0.0:2379 (https with TLS), and --advertise-client-urls with the address that clients dial. Both are needed.`,
+  };
+});
+
+const REFUSED = /(?:127\.0\.0\.1|localhost|\[::1\]):(?<port>\d{4,5})\b.{0,80}(?:connection refused|actively refused)/i;
+
+/** A client without an endpoint dials 127.0.0.1, and etcd may listen at the address of the host alone. */
+const detectListenerElsewhere: Check = ({ lines, printed = [] }) => {
+  const refused = lines.filter(({ raw, program }) => program !== 'etcd' && REFUSED.test(raw));
+  const port = Number(REFUSED.exec(refused[0]?.raw ?? '')?.groups?.port);
+  const there = listFacts(printed, 'listeners')
+    .flatMap(({ fact }) => fact)
+    .filter((each) => each.port === port);
+  const addresses = unique(there.map(({ address }) => address));
+  const [address] = addresses;
+  if (address === undefined || addresses.some((each) => isLoopback(each) || isWildcardAddress(each) || each === '*'))
+    return [];
+  return {
+    title: t`etcd listens at {address} alone, and the client dials 127.0.0.1`,
+    text: [t`Port ${port} is open at ${addresses.join(', ')}, and not at 127.0.0.1.`, ...refused.map(quoteLine)],
+    lines: refused,
+    values: { address: `${address}:${port}` },
+    instructions: [
+      t`Name the endpoint: --endpoints=https://{address}, or http:// if etcd has no TLS there. Without it etcdctl dials 127.0.0.1.`,
+      t`To use 127.0.0.1, too, add it to --listen-client-urls, and restart the member.`,
+    ],
+    commands: ['export ETCDCTL_ENDPOINTS=https://{address}'],
+  };
+};
+
+const CLIENT_PORT = 2379;
+
+const OPEN_PORT: Remedy = {
+  instructions: t`Set --listen-client-urls to 0.0.0.0 or the address of the host, and --advertise-client-urls to the address that clients dial (in Debian’s /etc/default/etcd: ETCD_LISTEN_CLIENT_URLS and ETCD_ADVERTISE_CLIENT_URLS). Without TLS everybody who reaches the port can then read and write all data.`,
+  commands: [({ settings }) => settings, ({ restart }) => restart, 'sudo ss -ltnp | grep etcd'],
+};
+const DIAL_IT: Remedy = {
+  instructions: t`Give etcdctl the address with --endpoints, and https:// before it if etcd uses TLS. Or add http://127.0.0.1:2379 to --listen-client-urls.`,
+};
+const NO_ANSWER = /refused|deadline exceeded|unhealthy|timed? ?out|unreachable|unavailable/i;
+
+/** ss and netstat show the client port open, but not at the address where a client gets no answer. */
+const detectOtherListenAddress = inPastedText(({ lines, printed = [] }) => {
+  const open = listFacts(printed, 'listeners')
+    .flatMap(({ fact }) => fact)
+    .filter(({ port }) => port === CLIENT_PORT);
+  const failed = lines.find(
+    ({ raw, remote, isProse }) =>
+      isProse !== true && remote !== undefined && raw.includes(`:${CLIENT_PORT}`) && NO_ANSWER.test(raw),
+  );
+  const { remote = '' } = failed ?? {};
+  const [listening] = open;
+  if (failed === undefined || listening === undefined) return [];
+  if (open.some(({ address }) => isReachableAt(address, remote === 'localhost' ? '127.0.0.1' : remote))) return [];
+  const isLocal = open.every(({ address }) => isLoopback(address));
+  // Listeners of one host say nothing about another one.
+  if (!isLocal && !isLoopback(remote)) return [];
+  return {
+    title: isLocal
+      ? t`etcd listens on 127.0.0.1 alone, so other hosts do not reach it`
+      : t`etcd listens on ${listening.address}, and not on 127.0.0.1, which etcdctl dials by itself`,
+    text: [t`etcd listens at ${listening.address}:${CLIENT_PORT}.`, quoteLine(failed)],
+    lines: [failed],
+    ...(isLocal ? OPEN_PORT : { ...DIAL_IT, commands: ['etcdctl --endpoints={listening} endpoint health'] }),
+    values: { listening: `${listening.address}:${CLIENT_PORT}` },
+  };
+});
+
+export const listensElsewhere: Cause = {
+  id: 'listens-elsewhere',
+  family: 'network',
+  title: t`etcd listens on another address or port than the one that is dialled`,
+  explanation: t`If the listen URL is 127.0.0.1 (the default) or the address of another interface, it works from the host itself, and others are refused. By default etcd listens on 2379 for clients and on 2380 for peers; older installations use 4001 and 7001, and K3s and kubeadm 2381 and 2382 for metrics. With --listen-client-http-urls the client port serves gRPC alone, and /health, /metrics and the JSON gateway have a port of their own.`,
+  patterns: [
+    METRICS_PORT,
+    {
+      match: /connection refused/,
+      on: 'text',
+      blames: 'other',
+      summary: t`REMOTE listens on 127.0.0.1 only, so other hosts are refused.`,
+      when: (line, _match, lines) => line.port !== 'peer' && listensLocally(line, lines),
+    },
+    // The text shows how the member listens that dials, and all have been started alike.
+    {
+      match: /connection refused/,
+      on: 'text',
+      blames: 'other',
+      summary: t`This text shows an etcd that listens on 127.0.0.1 only. REMOTE refuses other hosts, as it does if it was started in the same way.`,
+      when: (line, _match, lines) => line.port === 'peer' && listensLocally(line, lines),
+    },
+    {
+      match:
+        /malformed HTTP response "?(?:\\*x00){2}|bogus greeting\b.{0,20}"(?:GET|POST|PUT|HEAD) |invalid gRPC request content-type|unexpected HTTP status code received from server: 404/,
+      blames: 'nobody',
+    },
+  ],
+  checks: [checkDials, detectContainerLoopback, detectListenerElsewhere, detectOtherListenAddress],
+  ruledOutBy: [portIsOpen, clusterIsHealthy],
+  blocksRequests: true,
+  instructions: t`Dial what --listen-client-urls has (for HTTP requests --listen-client-http-urls, where it is set), or put the host’s address into --listen-client-urls and --listen-peer-urls.`,
+  commands: ['sudo ss -ltnp | grep etcd'],
+  fixedBy: 'replay',
+};

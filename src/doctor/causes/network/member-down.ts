@@ -1,0 +1,268 @@
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { getQuorum } from '../../../etcd/members.ts';
+import { findWrongPort, isRunning } from '../../checks/answers.ts';
+import { clusterIsHealthy, etcdIsRunning, portIsOpen } from '../../checks/contradictions.ts';
+import { isRefused } from '../../checks/dials.ts';
+import { forEachMember, inPastedText } from '../../checks/helpers.ts';
+import { HAS_REASON, IS_SILENT, NEVER_LED } from '../../checks/joining.ts';
+import { checkPastedClients } from '../../checks/pasted-clients.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine, MemberEvidence } from '../../evidence.ts';
+import { readInitialCluster } from '../../log/pasted-settings.ts';
+import { ifText } from '../../log/whole-text.ts';
+import { listFacts } from '../../printed/later.ts';
+import { hasReachedTls } from '../../queries.ts';
+import { INSPECT_POD, LOST_HOST_REMEDIES, STOPPED_REMEDIES } from '../remedies.ts';
+import {
+  type Cause,
+  type Check,
+  ifOthersHealthy,
+  ifQuorumLost,
+  type Observation,
+  type Pattern,
+  type Remedy,
+  type RemedyStep,
+} from '../types.ts';
+
+/** The whole host was looked at, and no process, service or container is this member. */
+const isMissing = ({ facts, settings, process, container }: MemberEvidence): boolean =>
+  facts !== undefined &&
+  facts.privilege !== 'none' &&
+  settings.length === 0 &&
+  process === undefined &&
+  container === undefined;
+
+/** Stopped according to its service manager, or all of its ports are closed. */
+const detectStoppedMember = forEachMember((member, evidence) => {
+  const { name, notRunning } = member;
+  const dials = evidence.dials.filter((dial) => dial.to === name);
+  const found = (isProved: boolean, text: string): Observation[] => [
+    { certainty: isProved ? 'proved' : 'likely', text },
+  ];
+  if (isRunning(member)) return [];
+  if (notRunning !== undefined) {
+    const { manager, said, exitCode } = notRunning;
+    // If it failed, its files, settings and last log lines have the reason. If it was stopped, there is no other cause.
+    const hasFailed = exitCode || evidence.lines.some(({ host, level }) => host === name && level === 'fatal');
+    // Another program uses its port.
+    const isReplaced = dials.some((dial) => dial.port === 'client' && hasReachedTls(dial));
+    const code = exitCode === undefined || isReplaced ? '' : t` (exit code ${exitCode})`;
+    return found(!hasFailed && !isReplaced, t`${manager} on ${name}: ${said}${code}.`);
+  }
+  const refused = dials.filter(isRefused);
+  if (refused.length === 0 || dials.some(hasReachedTls)) return [];
+  if (isMissing(member))
+    return found(
+      true,
+      t`Nothing on ${name} starts etcd for this cluster: it was set up anew, or its etcd was removed.`,
+    );
+  if (member.host !== undefined) return [];
+  if (evidence.dials.some((dial) => isRefused(dial) && 'id' in findWrongPort(dial, evidence))) return [];
+  return found(
+    unique(refused.map(({ port }) => port)).length > 1,
+    t`No program listens at ${unique(refused.map(({ url }) => url)).join(', ')}.`,
+  );
+});
+
+/** Whether a line tells of a connection between members. */
+const isAboutPeers = ({ raw, program, port }: LogLine): boolean =>
+  port === 'peer' || (program === 'etcd' && /prober|rafthttp|peer [0-9a-f]{8,16}/.test(raw));
+
+const HAS_LEADER = /became leader|(?:elected|changed) leader|has already been bootstrapped|ID mismatch/i;
+
+/** Elections of a cluster whose other members have not been started yet. */
+const detectNeverLed: Check = inPastedText(({ lines }) => {
+  const asking = lines.filter(({ raw }) => NEVER_LED.test(raw));
+  const size = Number(NEVER_LED.exec(asking[0]?.raw ?? '')?.groups?.size);
+  const isExplained = lines.some(
+    (line) => HAS_REASON.test(line.raw) || isAboutPeers(line) || HAS_LEADER.test(line.raw),
+  );
+  if (asking.length === 0 || isExplained) return [];
+  return {
+    text: t`This cluster has never had a leader: it was made with ${size} members, and ${getQuorum(size)} of them must run.`,
+    lines: asking,
+    instructions: t`Start etcd on the other hosts, too, with the same --initial-cluster.`,
+    commands: [({ status }) => status, ({ log }) => log()],
+  };
+});
+
+const detectWaitingForOthers: Check = inPastedText(({ lines, printed = [] }) => {
+  const lists = new Set(lines.map((line) => readInitialCluster(line).join()).filter((list) => list !== ''));
+  const [list = '', ...others] = lists;
+  const names = list.split(',').map((pair) => pair.replace(/=.*/, ''));
+  if (others.length > 0 || names.length < 2) return [];
+  const silent = lines.filter(({ raw }) => IS_SILENT.test(raw));
+  const isExplained = lines.some((line) => HAS_REASON.test(line.raw) || isAboutPeers(line));
+  const hasRun = listFacts(printed, 'memberList').length > 0 || listFacts(printed, 'health').length > 1;
+  if (silent.length === 0 || isExplained || hasRun) return [];
+  return {
+    text: t`--initial-cluster has ${names.length} members. Until ${getQuorum(names.length)} of them run, none answers, and each request times out.`,
+    lines: silent,
+    instructions: t`Start etcd on the other hosts, too (${formatList(names)}), with the same --initial-cluster. Then ask again.`,
+    commands: [({ status }) => status, ({ log }) => log()],
+  };
+});
+
+const ERRORS = /error #\d+: (?<what>[^;]{1,400})/g;
+const ADDRESS = /(?:https?:\/\/|dial tcp )(?<host>[\w.-]+|\[[\da-f:]+\]):\d+/;
+const IS_DOWN = /connection refused|no route to host|i\/o timeout/;
+
+const detectLostMajority: Check = ({ lines }) => {
+  const errors = lines.flatMap(({ raw }) => [...raw.matchAll(ERRORS)].flatMap(({ groups }) => groups?.what ?? []));
+  const find = (pattern: RegExp): string[] => [
+    ...new Set(errors.filter((each) => pattern.test(each)).flatMap((each) => ADDRESS.exec(each)?.groups?.host ?? [])),
+  ];
+  const [leaderless, down] = [find(/has no leader/), find(IS_DOWN)];
+  const total = leaderless.length + down.length;
+  const needed = getQuorum(total);
+  if (leaderless.length === 0 || down.length === 0 || leaderless.length >= needed) return [];
+  return {
+    hosts: down,
+    text: t`${leaderless.length} of ${total} members run, and ${needed} are needed for a leader.`,
+    lines: lines.filter(({ raw }) => /error #\d+: /.test(raw)),
+    instructions: [
+      t`Start etcd on ${formatList(down)} again: with ${needed} running members the cluster works. No data is lost.`,
+      t`An even number of members tolerates no more failures than one less: use 3 or 5.`,
+    ],
+    commands: [({ status }) => status, ({ log }) => log()],
+  };
+};
+
+const NO_LEADER = /request timed out|no leader|is starting a new election/;
+
+/** Nothing listens where a peer should, and the member that says so has no leader. */
+const detectRefusingPeer: Check = inPastedText(({ lines }) => {
+  const refused = lines.filter(
+    ({ port, raw, remote }) => port === 'peer' && remote !== undefined && /connection refused/.test(raw),
+  );
+  const isStuck = lines.some(({ raw }) => NO_LEADER.test(raw));
+  const hosts = [...new Set(refused.flatMap(({ remote }) => remote ?? []))];
+  if (!isStuck || hosts.length === 0) return [];
+  return {
+    hosts,
+    text: t`No program listens on the peer port of ${formatList(hosts)}, and without it there is no leader.`,
+    lines: refused,
+  };
+});
+
+const ETCDCTL =
+  'kubectl -n kube-system exec etcd-NODE -- etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key';
+
+const removeEntry = (...instructions: readonly RemedyStep[]): Remedy => ({
+  instructions,
+  commands: [
+    'kubectl -n kube-system get pods -l component=etcd -o wide',
+    `${ETCDCTL} member list`,
+    ifOthersHealthy(`${ETCDCTL} member remove ID`),
+  ],
+});
+
+const SILENT = removeEntry(
+  t`kubeadm asks every member in etcd’s own list, and {target} does not answer. If that host still exists, start etcd there. If it is gone for good, the list still has it: "kubectl delete node" leaves it there.`,
+  t`"kubeadm reset" leaves it there, too, if it does not reach the other members. The address may then be that of the host that joins.`,
+  ifOthersHealthy(t`Then take the entry with that address, and no other one, out of the list, and join again.`),
+);
+
+const isReset = ({ raw }: LogLine): boolean => /\bkubeadm reset\b|\[reset\]|\bdelete node\b/.test(raw);
+
+const OF_LISTED_HOSTS: readonly Pattern[] = [
+  {
+    match:
+      /(?:check-etcd|etcd cluster is not healthy): .{0,120}(?:failed to dial endpoint (?:https?:\/\/)?|dial tcp )(?<target>[\w.[\]:-]+?)(?: with |: .{0,20}connection refused)/,
+    ...SILENT,
+  },
+  {
+    match: /phase check-etcd: (?!.{0,200}(?:dial |x509|tls: ))/,
+    ...SILENT,
+    when: ifText((lines) => lines.some(isReset)),
+  },
+  {
+    match: /\[reset\] failed to remove etcd member/i,
+    ...removeEntry(
+      t`"kubeadm reset" could not take this host out of etcd’s member list. If it was the only control plane, there is nothing left to do.`,
+      ifOthersHealthy(t`Otherwise take its entry, and no other one, out of the list before it joins again.`),
+    ),
+  },
+  {
+    match: /error execution phase .{0,200}(?:Peer URLs already exists|member ID already exist)/,
+    ...removeEntry(
+      t`etcd’s member list still has this host: an earlier join did not end, or "kubeadm reset" did not reach the other members.`,
+      ifOthersHealthy(
+        t`Take its entry, and no other one, out of the list. Then run "kubeadm reset" on this host, and join again.`,
+      ),
+    ),
+  },
+];
+
+/**
+ * kubeadm adds a host to etcd’s member list and takes it out, and asks every member of the list before. An entry that it leaves
+ * there is a member that does not run.
+ */
+const detectListedHost: Check = ({ lines }) =>
+  OF_LISTED_HOSTS.flatMap(({ match, when, instructions, commands }): Observation[] =>
+    lines.flatMap((line) => {
+      const found = match.exec(line.raw);
+      const { target } = found?.groups ?? {};
+      if (found === null || when?.(line, found, lines) === false) return [];
+      return {
+        text: quoteLine(line),
+        hosts: target === undefined ? [] : [target.replace(/:\d+$/, '')],
+        values: { target: target ?? t`one of them` },
+        instructions,
+        commands,
+        lines: [line],
+      };
+    }),
+  );
+
+export const memberDown: Cause = {
+  id: 'member-down',
+  family: 'network',
+  title: t`A member is not running, so no program listens on its port`,
+  explanation: t`The host answers with "connection refused", because no program listens on that port. Either etcd is not running there (its log has the reason), or it listens on another address or port.`,
+  confusedWith: {
+    'listens-elsewhere': t`If "ss -ltn" on the host shows etcd on 127.0.0.1 only, it listens on the wrong address.`,
+  },
+  patterns: [
+    {
+      match: /EtcdMembersDegraded: .{0,80}are available, (?<host>[\w.-]{1,253}) is unhealthy/,
+      blames: 'nobody',
+      instructions: t`Find out why etcd on {host} does not answer: the end of its pod’s log has the reason. While more than half of the members work, the cluster goes on.`,
+      commands: [
+        'oc -n openshift-etcd get pods -l k8s-app=etcd -o wide',
+        'oc -n openshift-etcd logs etcd-{host} -c etcd --tail 50',
+      ],
+    },
+  ],
+  checks: [
+    detectStoppedMember,
+    checkPastedClients,
+    detectWaitingForOthers,
+    detectNeverLed,
+    detectLostMajority,
+    detectRefusingPeer,
+    detectListedHost,
+  ],
+  ruledOutBy: [portIsOpen, etcdIsRunning, clusterIsHealthy],
+  suggestedBy: { 'member-removed': 2, 'member-stopped': 1, rebooted: 1, 'power-cut': 4 },
+  leadsTo: ['no-existing-cluster'],
+  instructions: t`On that host, find out why it is not running; the last lines of its log have the reason. Then start it.`,
+  commands: [({ status }) => status, ({ log }) => log(), 'sudo ss -ltnp | grep -E ":(2379|2380)"'],
+  fixedBy: 'replay',
+  remedies: {
+    ...STOPPED_REMEDIES,
+    ...LOST_HOST_REMEDIES,
+    pod: INSPECT_POD,
+    'no-majority': {
+      instructions: [
+        t`More than half of the members must run. Start those that are down; if one does not start, the last lines of its log have the reason.`,
+        ifQuorumLost(
+          t`If they are lost for good: copy the data directory of a member that is left, start that one once with --force-new-cluster, then without it, and add new members. Removing the lost ones needs a quorum, too.`,
+        ),
+      ],
+      commands: [({ status }) => status, ({ log }) => log(), 'sudo ss -ltnp | grep -E ":(2379|2380)"'],
+    },
+  },
+};

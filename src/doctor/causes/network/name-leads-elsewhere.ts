@@ -1,0 +1,122 @@
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { isValidForHost } from '../../../pki/hostname.ts';
+import { normalizeIp } from '../../../pki/ip.ts';
+import type { Evidence, MemberEvidence } from '../../evidence.ts';
+import {
+  CLIENT,
+  findMember,
+  formatSide,
+  getPeerUrls,
+  isController,
+  isIpAddress,
+  isLoopback,
+  parseUrl,
+  toHost,
+  type UrlParts,
+} from '../../queries.ts';
+import type { Cause, Check } from '../types.ts';
+
+/** The addresses that one side gets for the name of a member. */
+interface Resolved {
+  /** Member, or '' for this computer. */
+  asker: string;
+  name: string;
+  owner: MemberEvidence;
+  addresses: readonly string[];
+}
+
+const clientUrlOf = ({ clientUrl = '' }: MemberEvidence): UrlParts[] => [parseUrl(clientUrl) ?? []].flat();
+
+function listResolved(evidence: Evidence): Resolved[] {
+  const resolved = (asker: string, owner: MemberEvidence, urls: readonly UrlParts[]): Resolved[] =>
+    unique(urls.map(({ host }) => host)).flatMap((name) => {
+      if (isIpAddress(name) || name === 'localhost') return [];
+      const own = evidence.lookups.find((each) => each.name === name && toHost(each.from) === asker);
+      const addresses = own?.addresses ?? findMember(evidence, asker)?.facts?.resolves[name] ?? [];
+      return addresses.length === 0 ? [] : { asker, name, owner, addresses: addresses.map(normalizeIp) };
+    });
+  return evidence.members.flatMap((owner) => [
+    ...resolved(CLIENT, owner, clientUrlOf(owner)),
+    ...evidence.members.flatMap((asker) =>
+      asker === owner ? [] : resolved(asker.name, owner, [...getPeerUrls(asker, owner), ...clientUrlOf(owner)]),
+    ),
+  ]);
+}
+
+/** The addresses at which other hosts reach it. */
+const ownAddresses = ({ addresses }: MemberEvidence): string[] =>
+  addresses.map(normalizeIp).filter((address) => !isLoopback(address) && !address.startsWith('fe80:'));
+
+const isOf = (addresses: readonly string[], member: MemberEvidence): boolean =>
+  ownAddresses(member).some((each) => addresses.includes(each));
+
+const detectMisdirectedName: Check = (evidence) => {
+  const all = listResolved(evidence);
+  return all.flatMap(({ asker, name, owner, addresses }) => {
+    const own = ownAddresses(owner);
+    if (own.length === 0 || isOf(addresses, owner)) return [];
+    const other = evidence.members.find((each) => each !== owner && isOf(addresses, each));
+    const right = all.find((each) => each.name === name && each.owner === owner && isOf(each.addresses, owner));
+    // From outside a name may rightly resolve to a router that forwards: only failing dials count.
+    const fails = evidence.dials.some(
+      ({ from, to, stage }) =>
+        to === owner.name && toHost(from) === asker && stage !== 'ok' && stage !== 'after-handshake',
+    );
+    if (other === undefined && !fails) return [];
+    const whose = other === undefined ? '' : t`, which is ${other.name}`;
+    const elsewhere =
+      right === undefined ? '' : t`; ${formatSide(right.asker)} resolves it to ${right.addresses.join(', ')}`;
+    return {
+      hosts: [asker],
+      text: t`On ${formatSide(asker)} the name ${name} resolves to ${addresses.join(', ')}${whose}, but ${owner.name} has ${own.join(', ')}${elsewhere}.`,
+      values: { name },
+    };
+  });
+};
+
+/** Without SSH: two endpoints reach the same port, and its certificate has only one of their names. */
+const detectNamesOfOneMember: Check = ({ members, dials }) => {
+  const reached = members.flatMap((member) => {
+    const dial = dials.find(
+      ({ from, to, port, address, chain }) =>
+        to === member.name && port === 'client' && isController(from) && address !== undefined && chain.length > 0,
+    );
+    const [url] = clientUrlOf(member);
+    const [leaf] = dial?.chain ?? [];
+    if (url === undefined || leaf === undefined || isIpAddress(url.host) || ownAddresses(member).length > 0) return [];
+    return { host: url.host, isNamed: isValidForHost(leaf, url.host), at: t`${dial?.address} port ${url.port}` };
+  });
+  return reached.flatMap(({ host, isNamed, at }) => {
+    const right = reached.find((each) => each.at === at && each.host !== host && each.isNamed);
+    if (right === undefined || isNamed) return [];
+    return {
+      hosts: [CLIENT],
+      text: t`${host} resolves to ${at}, like ${right.host}, whose certificate is presented there: two names resolve to the same member.`,
+      values: { name: host },
+    };
+  });
+};
+
+export const nameLeadsElsewhere: Cause = {
+  id: 'name-leads-elsewhere',
+  family: 'network',
+  title: t`A name resolves to another host than the intended member`,
+  explanation: t`An old line in /etc/hosts or an old DNS record resolves the name to another member, or to an unused address. The certificate there is for another name, or no host answers. Certificates and settings are correct.`,
+  checks: [detectMisdirectedName, detectNamesOfOneMember],
+  suggestedBy: { 'address-changed': 6 },
+  leadsTo: [
+    'server-san-missing',
+    'peer-san-missing',
+    'peer-source-not-in-san',
+    'settings-not-in-force',
+    'proxy-without-http2',
+    'peer-unreachable',
+    'listens-elsewhere',
+    'member-down',
+    'cluster-id-mismatch',
+  ],
+  instructions: t`Correct the line in /etc/hosts of that host, or the DNS record. etcd uses it without a restart. Where cloud-init rewrites that file at every boot, correct its template in /etc/cloud/templates, too.`,
+  commands: ['getent hosts {name}', 'grep -n {name} /etc/hosts', 'etcd-wizard handoff dns PROFILE'],
+  fixedBy: 'names',
+};

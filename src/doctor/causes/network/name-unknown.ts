@@ -1,0 +1,207 @@
+import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
+import { nameResolves } from '../../checks/contradictions.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Evidence, LogLine } from '../../evidence.ts';
+import { recognizeClient } from '../../log/client-program.ts';
+import { detectManager } from '../../log/manager.ts';
+import { namesSystemError } from '../../log/system-errors.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import { findMember, formatSide, getPeerUrls, parseUrl, toHost } from '../../queries.ts';
+import type { Cause, Observation, Pattern } from '../types.ts';
+import { FAILED_LOOKUP, isMistyped } from './shared.ts';
+
+/** POD.SERVICE.NAMESPACE.svc, or without the pod. */
+const OF_SERVICE =
+  /lookup (?:[\w-]{1,63}\.)?(?<service>[\w-]{1,63})\.(?<namespace>[\w-]{1,63})\.svc\b\S{0,100}(?: on \S{1,60}?)?: no such host/;
+
+/** A certificate check that ends in a failed look-up is about the certificate. */
+const ofCertificate = ({ raw }: LogLine): boolean => /does not match any of DNSNames/.test(raw);
+/** The host itself could not ask: the last error is the reason. */
+const isOwnFault = (line: LogLine): boolean => ofCertificate(line) || namesSystemError(line.raw);
+
+const isAboutCoreDns = judgeOnce(
+  (lines) =>
+    recognizeClient(lines)?.id === 'coredns' ||
+    lines.some(({ raw }) => /\betcd\s+\S+\s*\{|plugin[ /]"?etcd|etcd plugin|path \/skydns/i.test(raw)),
+);
+
+/** busybox, in the init containers that wait for etcd. */
+const UNKNOWN_SERVICE: Pattern = {
+  match: /\b(?:nc|wget|ping|telnet|nslookup): (?:bad address|can't resolve) '(?<name>[\w.-]{1,253})(?::\d+)?'/,
+  blames: 'nobody',
+  when: (_line, { groups }, lines) =>
+    /\.svc\b/.test(groups?.name ?? '') || ['pod', 'static-pod'].includes(detectManager(lines)?.kind ?? ''),
+  title: t`The pod waits for {name}, and the DNS of the cluster does not know that name`,
+  instructions: [
+    t`Compare the name with the services that there are: SERVICE.NAMESPACE.svc. A chart makes it from the name of its release, so with another release name, or an etcd of your own, its setting for etcd’s host needs the service that exists.`,
+    t`A name with a pod before the service exists only while that pod is ready, unless the service has publishNotReadyAddresses: true. If all of that is right, see whether the DNS pods run.`,
+  ],
+  commands: ['kubectl get service -A | grep -i etcd', 'kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide'],
+};
+
+/** Dialled names that some host cannot resolve. */
+function detectFailedNames(evidence: Evidence): Observation[] {
+  const { dials, lookups, members } = evidence;
+  const dialled = dials.flatMap(({ from, url, stage, code = '', said }) => {
+    const name = parseUrl(url)?.host;
+    return stage === 'dns' && name !== undefined ? { from, name, why: said ?? code } : [];
+  });
+  const needs = (from: string, name: string): boolean => {
+    const own = findMember(evidence, from);
+    return (
+      own !== undefined && members.some((to) => to !== own && getPeerUrls(own, to).some(({ host }) => host === name))
+    );
+  };
+  const looked = lookups.flatMap(({ from, name, addresses, failed }) =>
+    addresses.length > 0 || !needs(from, name) ? [] : { from, name, why: failed ?? t`no address` },
+  );
+  const all = [...dialled, ...looked];
+  return all
+    .filter((each, index) => all.findIndex(({ from, name }) => from === each.from && name === each.name) === index)
+    .map(({ from, name, why }) => {
+      const other = lookups.find((each) => each.from !== from && each.name === name && each.addresses.length > 0);
+      const elsewhere = other ? t`; ${formatSide(other.from)} resolves it to ${other.addresses.join(', ')}` : '';
+      return {
+        hosts: [toHost(from)],
+        text: t`On ${formatSide(from)} the name ${name} cannot be resolved: ${why}${elsewhere}.`,
+        values: { name, host: formatSide(from) },
+      };
+    });
+}
+
+/** A name without a dot, as containers have it. */
+const NOT_FOUND =
+  /\b(?:lookup |resolve (?:host(?:name)? )?['"]?|resolve host: |lookup address )(?!localhost\b)(?<name>[a-z][\w-]{0,62})(?=['":, ]|$)(?![.\w]*\.\w).{0,80}(?:no such host|server misbehaving|not known|not found|temporary failure|$)/i;
+const IS_DEFAULT = /\b(?:docker|podman) run\b|(?<![\d.])172\.17\.0\.\d/;
+const HAS_NETWORK =
+  /--net(?:work)?\b|\bnetwork(?:s|_mode)?:|\bdocker[- ]compose\b|\bcompose\.ya?ml\b|\b(?:overlay|kubectl|kubelet|swarm)\b|\bdocker network\b/i;
+
+/** Containers that look for each other by name in Docker's default network, which has no names. */
+const detectDefaultBridge = inPastedText(({ lines }) => {
+  const failed = lines.filter(({ raw, isProse }) => isProse !== true && NOT_FOUND.test(raw));
+  const [first] = failed;
+  const shown = lines.find(({ raw }) => IS_DEFAULT.test(raw));
+  if (first === undefined || shown === undefined || lines.some(({ raw }) => HAS_NETWORK.test(raw))) return [];
+  return {
+    title: t`In Docker’s default network containers do not find each other by name`,
+    text: [quoteLine(first), quoteLine(shown)],
+    lines: failed,
+    values: { name: NOT_FOUND.exec(first.raw)?.groups?.name ?? '' },
+    instructions: [
+      t`Make a network of your own: there each container answers to its name. Connect the containers that run to it, and start new ones with --network etcd-network --name {name}.`,
+      t`Containers on several machines need an overlay network (Swarm), or --network host and the addresses of the machines.`,
+    ],
+    commands: [
+      'sudo docker network create etcd-network',
+      'sudo docker network connect etcd-network {name}',
+      'sudo docker network inspect etcd-network',
+    ],
+  };
+});
+
+export const nameUnknown: Cause = {
+  id: 'name-unknown',
+  family: 'network',
+  title: t`A name cannot be resolved`,
+  explanation: t`The host that printed the line asked its DNS server for this name. Either there is none ("no such host"), or the server itself fails ("i/o timeout", "server misbehaving"). Other hosts may know the name: each has its own DNS server (/etc/resolv.conf) and its own /etc/hosts. At its start etcd waits for the names of its peers and tries again.`,
+  patterns: [
+    {
+      match: OF_SERVICE,
+      on: 'text',
+      certainty: 'proved',
+      when: (line) => !ofCertificate(line),
+      instructions: [
+        t`The name of a pod exists only while that pod is ready, and etcd is ready only once it has found the other members. So the headless service needs publishNotReadyAddresses: true in its spec (the annotation tolerate-unready-endpoints does not count any more).`,
+        t`Otherwise the name is wrong: it has to be POD.SERVICE.NAMESPACE.svc, and that service has to exist with clusterIP: None and select the pods. A pod that does not exist yet has no name either: podManagementPolicy: Parallel starts all at once.`,
+      ],
+      commands: [
+        'kubectl -n {namespace} get service {service} -o yaml',
+        `kubectl -n {namespace} patch service {service} -p '{"spec":{"publishNotReadyAddresses":true}}'`,
+        'kubectl -n {namespace} get pods -o wide',
+      ],
+    },
+    {
+      match: /lookup (?<name>[a-z][a-z\d-]{0,60}-\d+) on \S{1,60}: (?:no such host|server misbehaving)/,
+      certainty: 'proved',
+      when: (_line, _match, lines) => ['pod', 'static-pod'].includes(detectManager(lines)?.kind ?? ''),
+      instructions: t`The short name of a pod is known in that pod alone. Others reach it as {name}.SERVICE.NAMESPACE.svc, with the headless service of its stateful set: write that into the URLs that etcd advertises.`,
+      commands: ['kubectl get service,statefulset'],
+    },
+    {
+      match: /lookup (?<name>[\w.-]{1,253}) on 127\.0\.0\.11:53: /,
+      instructions: t`127.0.0.11 is Docker’s own DNS service: it knows the names of running containers on the same network, and only on one that was made by compose or "docker network create". Put etcd and its client into one, and see whether {name} runs.`,
+      commands: ['sudo docker ps -a', 'sudo docker network ls', 'sudo docker network inspect NAME'],
+    },
+    // The usual addresses of a cluster's own DNS service.
+    {
+      match:
+        /lookup (?<name>[\w.-]{1,253}) on (?:10\.\d{1,3}\.0\.(?:10|3)|169\.254\.\d{1,3}\.\d{1,3}):53: .{0,80}(?:i\/o timeout|refused)/,
+      when: (line) => !ofCertificate(line),
+      instructions: t`The DNS service of Kubernetes does not answer this pod. Check whether its pods run, and whether pods reach each other from one node to another: a firewall between the nodes, or the network plugin, is the usual reason.`,
+      commands: [
+        'kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide',
+        'kubectl run dns-check --rm -it --restart=Never --image=busybox -- nslookup kubernetes.default',
+      ],
+    },
+    UNKNOWN_SERVICE,
+    { match: /server can't find (?<name>[\w.-]{1,253}): NXDOMAIN|\bHost (?<name2>[\w.-]{1,253}) not found: 3/ },
+    {
+      match: FAILED_LOOKUP,
+      on: 'text',
+      certainty: 'proved',
+      summary: t`HOST cannot resolve $1.`,
+      when: (line, match) => !ofCertificate(line) && !isMistyped(match),
+    },
+    {
+      match:
+        /lookup (?<name>(?!_)[\w.-]{1,253})(?: on \S{1,60}?)?: (?:read udp|dial udp|server misbehaving|i\/o timeout|cannot unmarshal DNS|no answer from|lame referral|device or resource busy|context deadline|[^"]{0,80}connection refused)|(?:Temporary failure in name resolution|SERVFAIL|EAI_AGAIN)/,
+      certainty: 'proved',
+      summary: t`The DNS server of HOST does not answer, or fails.`,
+      // CoreDNS gives that answer itself if it does not reach etcd.
+      when: (line, _match, lines) => !isOwnFault(line) && !(line.raw.includes('SERVFAIL') && isAboutCoreDns(lines)),
+    },
+    {
+      match: /Can not resolve SRV for (?<name>[\w.-]{1,253})/,
+      instructions: t`The client looks for etcd in the SRV records of {name}. Add them for each member, or give the client the members’ addresses.`,
+      commands: ['dig +short SRV _etcd-client._tcp.{name}', 'dig +short SRV _etcd-client-ssl._tcp.{name}'],
+    },
+    {
+      match:
+        /https?:\/\/(?<name>[a-z][\w.-]{1,252})[^\s'"]{0,100}['"]? error, host or service not provided, or not known|failed to resolve host (?<name2>[\w.-]{1,253}): \[Errno/,
+      certainty: 'proved',
+    },
+    {
+      match:
+        /Could not resolve host: (?<name>[\w.-]{1,253})|(?<name2>[\w.-]{1,253}) could not be resolved \(|DNS resolution failed for (?<name3>[\w.-]{1,253})|getaddrinfo ENOTFOUND (?<name4>[\w.-]{1,253})|(?<![\w.-])(?<name5>[\w.-]{1,253}): Name or service not known/i,
+      certainty: 'proved',
+    },
+    {
+      match: anyOf([
+        'domain does not have an IP per initial member',
+        /failed to resolve (?:URL Host|\S{1,200} to match --initial-cluster)/,
+        /failed resolving host (?<host>[\w.:-]{1,253})/,
+        /could not resolve host (?<name>[\w.:-]{1,253})/,
+      ]),
+      on: 'text',
+      when: ({ raw }) => !/i\/o timeout|server misbehaving/.test(raw),
+    },
+  ],
+  checks: [detectFailedNames, detectDefaultBridge],
+  ruledOutBy: [nameResolves],
+  leadsTo: ['server-san-missing', 'initial-cluster-mismatch', 'service-restarts'],
+  instructions: t`Make the name resolvable on that host, or use addresses. With lines in /etc/hosts on every member, etcd does not depend on a DNS server that may itself need etcd. Where cloud-init rewrites that file at every boot, as on Raspberry Pi OS, add them to its template in /etc/cloud/templates, too; "handoff dns --install-hosts" does both.`,
+  commands: ['getent hosts {name}', 'cat /etc/resolv.conf', 'etcd-wizard handoff dns PROFILE'],
+  fixedBy: 'names',
+  remedies: {
+    pod: {
+      instructions: t`The name of a pod exists only while that pod is ready. Find out why the other one is not: its events and its log have the reason.`,
+      commands: ['kubectl get pods -o wide'],
+    },
+    localhost: {
+      instructions: t`Every host has to know the name "localhost" by itself. Write it into /etc/hosts on this one, then start etcd again.`,
+      commands: [`echo '127.0.0.1 localhost' | sudo tee -a /etc/hosts`, ({ restart }) => restart],
+    },
+  },
+};

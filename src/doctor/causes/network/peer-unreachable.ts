@@ -1,0 +1,131 @@
+import { t } from '../../../base/language.ts';
+import { clusterIsHealthy } from '../../checks/contradictions.ts';
+import { checkDials } from '../../checks/dials.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine } from '../../evidence.ts';
+import { judgeOnce } from '../../log/whole-text.ts';
+import { isEndedWatch } from '../client/shared.ts';
+import { LOST_HOST_REMEDIES } from '../remedies.ts';
+import type { Cause, Check, Pattern } from '../types.ts';
+
+/** The proxy of etcd 2 asks the peer URLs that it was given for the client URLs. */
+const PROXY_ALONE: Pattern = {
+  match: /proxy: (?:zero endpoints currently available|could not get cluster response from)/,
+  blames: 'nobody',
+  title: t`The proxy of etcd gets no answer from the members, so it has nobody to pass requests on to`,
+  instructions: [
+    t`The proxy asks the peer URLs of --initial-cluster, or of its discovery URL, for the members. Try each of them from the proxy’s host: it has to answer with a list. If none does, etcd is not running there, or a firewall closes port 2380.`,
+    t`If the members have moved: the proxy keeps their former addresses in the folder "proxy" of its data directory. Stop the proxy, move that folder away, and start it with the new addresses. It holds no keys.`,
+  ],
+  commands: ['curl http://MEMBER:2380/members', ({ settings }) => settings, ({ restart }) => restart],
+};
+
+const IS_GONE =
+  /\b(?:deleted|removed|decommission\w*|destroyed|terminated|gone|no longer (?:exists?|there)|retired|scrapped)\b/i;
+
+/** A user writes that this host does not exist any more. */
+const namesAsGone = ({ remote }: LogLine, lines: readonly LogLine[]): boolean =>
+  remote !== undefined && lines.some(({ raw, isProse }) => isProse && IS_GONE.test(raw) && raw.includes(remote));
+
+/** What programs around etcd say of their connection to it, each with what it means there. */
+const GONE_ENDPOINT: Pattern = {
+  match: /no route to host|i\/o timeout|connection refused|EHOSTUNREACH|ETIMEDOUT/,
+  blames: 'nobody',
+  when: (line, _match, lines) => line.program !== 'etcd' && line.port !== 'peer' && namesAsGone(line, lines),
+  title: t`A client still has {remote} in its list of endpoints, and that host is gone`,
+  instructions: [
+    t`Take {remote} out of the client’s list and restart the client. For the API server that is --etcd-servers: with RKE take the host out of cluster.yml and run "rke up", with kubespray out of the inventory. The client uses the other endpoints meanwhile.`,
+    t`See also whether the member list still has it: then it counts for the majority.`,
+  ],
+  commands: ['etcdctl member list -w table'],
+};
+
+/** Hosts that answered a client's handshake. A client that gives up also times out the dials that it has just begun. */
+const listAnswering = judgeOnce((lines) => {
+  const answered = lines.filter(({ side, raw }) => side === 'dialler' && /\b(?:tls|x509): |server preface/.test(raw));
+  return new Set<string | undefined>(answered.flatMap(({ remote }) => remote ?? []));
+});
+
+const DIALS =
+  /\b(?:curl|wget|etcdctl|telnet|nc)\b.*?\b(?<address>172\.(?:1[7-9]|2\d|3[01])\.0\.\d{1,3})\b[: ](?<port>2379|4001)\b/;
+const SILENT =
+  /^curl: \((?:7|28)\).*(?:timed? ?out|No route|Operation)|^Error: .*deadline exceeded|^wget: .*timed out/i;
+
+/** A client dials the address that a container has inside Docker’s network, and gets no answer. The error that follows names no address. */
+const detectContainerAddress: Check = inPastedText(({ lines }) => {
+  const index = lines.findIndex(({ raw }) => DIALS.test(raw));
+  const { address = '', port = '' } = DIALS.exec(lines[index]?.raw ?? '')?.groups ?? {};
+  const failed = lines.slice(index + 1, index + 3).find(({ raw }) => SILENT.test(raw));
+  if (index < 0 || failed === undefined) return [];
+  return {
+    title: t`{remote} is an address inside Docker’s network, which this client does not reach`,
+    text: quoteLine(failed),
+    lines: [failed],
+    values: { remote: address, port },
+    instructions: t`Only the host of the container reaches that address, and on macOS and Windows not even that one. Publish the port (-p {port}:{port}) and dial localhost on that host, or its own address from others. etcd has to listen on 0.0.0.0 for that.`,
+    commands: ['docker port CONTAINER', 'curl http://localhost:{port}/version'],
+  };
+});
+
+export const peerUnreachable: Cause = {
+  id: 'peer-unreachable',
+  family: 'network',
+  title: t`A host cannot be reached: a firewall drops the packets, or it is off`,
+  explanation: t`Nothing came back, not even a refusal. Usually a firewall (firewalld, ufw, nftables, a security group of the cloud) drops the packets to port 2379 or 2380; or the host is off, or the route to it is wrong. "no route to host" within one network also means a firewall.`,
+  confusedWith: {
+    'member-down': t`If the error is "connection refused", the host is reachable, but etcd is not running there.`,
+  },
+  patterns: [
+    {
+      match: /\b(?<remote>172\.(?:1[7-9]|2\d|3[01])\.0\.\d{1,3}):(?:2379|4001)\b.{0,60}(?:timeout|timed out|no route)/,
+      blames: 'other',
+      when: (line, _match, lines) => line.port !== 'peer' && !isEndedWatch(line, lines),
+      instructions: [
+        t`{remote} looks like an address inside a Docker network, which only the host of the container reaches, and on macOS and Windows not even that one. Dial the host’s own address and a published port (-p 2379:2379).`,
+        t`If it is the address of a host, open port 2379 to this client, and check that the host is on.`,
+      ],
+      commands: ['sudo docker port CONTAINER', 'nc -vz -w 3 {remote} 2379'],
+    },
+    PROXY_ALONE,
+    GONE_ENDPOINT,
+    {
+      match: /dial tcp(?: (?<target>\S{1,120}?))?: (?:connect: )?(?:i\/o timeout|connection timed out)/,
+      on: 'text',
+      // Images and discovery services are elsewhere.
+      blames: 'other',
+      when: ({ raw, program, remote }, _match, lines) =>
+        !/:53: |\bpull\b|discovery[:.]/.test(raw) && (program === 'etcd' || !listAnswering(lines).has(remote)),
+    },
+    {
+      match:
+        /(?:no route to host|network is unreachable|host is (?:down|unreachable)|No route to host|EHOSTUNREACH|ENETUNREACH)/,
+      certainty: 'proved',
+      blames: 'other',
+      when: ({ raw }) => !/:53\b/.test(raw),
+    },
+    {
+      match:
+        /Connection timed out(?! after)(?<!Failed to start \S{1,100}: Connection timed out)|\bConnectTimeout(?:Error)?\b|Failed to connect to .{1,80} after \d+ ms: Timeout|ETIMEDOUT|connectex: A connection attempt failed/i,
+      // A client that is gone is its own affair.
+      blames: 'other',
+      when: ({ side, port }) => side !== 'acceptor' || port === 'peer',
+    },
+  ],
+  checks: [checkDials, detectContainerAddress],
+  ruledOutBy: [clusterIsHealthy],
+  leadsTo: ['no-existing-cluster', 'service-restarts'],
+  instructions: [
+    t`Check whether the host is on and has that address.`,
+    t`Open 2379 and 2380 for TCP between the members, and 2379 to the clients; check the firewall of both hosts and of the cloud.`,
+  ],
+  commands: [
+    'nc -vz -w 3 {remote} {remotePort}',
+    'sudo firewall-cmd --list-ports',
+    'sudo ufw status',
+    'sudo nft list ruleset',
+  ],
+  fixedBy: 'replay',
+  unitDirectives: /^(?:IPAddressDeny|PrivateNetwork)$/,
+  remedies: LOST_HOST_REMEDIES,
+};

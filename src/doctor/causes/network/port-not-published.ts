@@ -1,0 +1,38 @@
+import { t } from '../../../base/language.ts';
+import { forEachDial } from '../../checks/helpers.ts';
+import { findMember, getSettingUrls, parseUrl } from '../../queries.ts';
+import type { Cause } from '../types.ts';
+import { isUnconnected } from './shared.ts';
+
+/** etcd listens in a network that only its host can reach; docker and podman forward only published ports. */
+const detectUnpublishedPort = forEachDial((dial, evidence) => {
+  const member = findMember(evidence, dial.to);
+  const network = member?.container?.network;
+  const parts = parseUrl(dial.url);
+  if (member?.process === undefined || network === undefined || parts === undefined || !isUnconnected(dial))
+    return undefined;
+  // The only member has no peers. The container's own addresses are reachable without a published port.
+  if (dial.port === 'peer' && evidence.members.length === 1) return undefined;
+  if (network.addresses.includes(parts.host) || network.ports.some(({ outside }) => String(outside) === parts.port))
+    return undefined;
+  const [listening] = getSettingUrls(member, dial.port === 'peer' ? 'listen-peer-urls' : 'listen-client-urls');
+  const all = network.ports.map(({ inside, outside }) => t`${outside ?? t`none`} for port ${inside}`);
+  return {
+    text: t`${dial.url} is not published: the container ${member.container?.name} of ${member.name} has a network of its own, and its host publishes ${all.length === 0 ? t`none of its ports` : t`only ${all.join(', ')}`}.`,
+    values: { port: parts.port, inside: listening?.port ?? parts.port },
+  };
+});
+
+export const portNotPublished: Cause = {
+  id: 'port-not-published',
+  family: 'network',
+  title: t`The container’s port is not published on its host`,
+  explanation: t`A container of docker or podman has a network of its own unless it is started with --network host. What etcd listens on in there is reached from outside only through ports of the host that were published when the container was made (-p 2379:2379 -p 2380:2380); that cannot be changed afterwards.`,
+  checks: [detectUnpublishedPort],
+  leadsTo: ['member-down', 'listens-elsewhere', 'peer-unreachable'],
+  instructions: [
+    t`Recreate the container with the port published (-p {port}:{inside}), or with --network host; its data stays where it is mounted. Both ports are needed: 2379 for clients and 2380 for the other members.`,
+    t`In a compose file, "ports:" publishes them; "expose:" publishes nothing.`,
+  ],
+  commands: [({ ports }) => ports, 'sudo ss -ltnp | grep -E ":(2379|2380)"'],
+};

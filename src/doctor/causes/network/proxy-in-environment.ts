@@ -1,0 +1,74 @@
+import { BlockList, isIP, isIPv6 } from 'node:net';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { normalizeIp } from '../../../pki/ip.ts';
+import { isFromController } from '../../checks/handshakes.ts';
+import type { Evidence } from '../../evidence.ts';
+import { CLIENT, isIpAddress, isLoopback, parseUrl, splitList } from '../../queries.ts';
+import type { Cause, Observation } from '../types.ts';
+import { PROXY_ERROR } from './shared.ts';
+
+/**
+ * Go's clients dial gRPC through HTTPS_PROXY (etcdctl since 3.5). Our own dials ignore it, so they may succeed where those fail.
+ */
+function detectProxyInEnvironment({ client, dials }: Evidence): Observation | [] {
+  const variable = (name: RegExp) => Object.entries(client?.environment ?? {}).find(([key]) => name.test(key));
+  const [name, proxy] = variable(/^https_proxy$/i) ?? [];
+  const [, exceptions = ''] = variable(/^no_proxy$/i) ?? [];
+  const through = dials
+    .filter((dial) => isFromController(dial) && dial.port === 'client')
+    .flatMap(({ url }) => parseUrl(url) ?? [])
+    .filter(({ scheme, host }) => scheme === 'https' && !isLoopback(host) && !isExcepted(host, exceptions));
+  if (!proxy || through.length === 0) return [];
+  const hosts = unique(through.map(({ host }) => host)).join(', ');
+  const text = t`${name} is set here, and NO_PROXY does not include ${hosts}, so etcdctl uses the proxy.`;
+  return { certainty: 'likely', hosts: [CLIENT], text };
+}
+
+/** golang.org/x/net/http/httpproxy: addresses, networks, and domains with all of their subdomains. */
+function isExcepted(host: string, exceptions: string): boolean {
+  const name = host.toLowerCase();
+  const familyOf = (address: string) => (isIPv6(address) ? 'ipv6' : 'ipv4');
+  return splitList(exceptions).some((entry) => {
+    const [, network = '', bits] = /^(.+?)(?:\/(\d{1,3}))?$/.exec(entry.toLowerCase()) ?? [];
+    if (bits !== undefined) {
+      const isNetwork = isIP(network) !== 0 && Number(bits) <= (isIPv6(network) ? 128 : 32);
+      const list = new BlockList();
+      if (isNetwork) list.addSubnet(network, Number(bits), familyOf(network));
+      return isIP(host) !== 0 && list.check(host, familyOf(host));
+    }
+    const bare = network.replace(/:\d+$/, '');
+    if (isIpAddress(network) || isIpAddress(host))
+      return normalizeIp(network) === host || bare === host || network === '*';
+    return network === '*' || name === bare || name.endsWith(bare.startsWith('.') ? bare : `.${bare}`);
+  });
+}
+
+export const proxyInEnvironment: Cause = {
+  id: 'proxy-in-environment',
+  family: 'network',
+  title: t`The calls go through a proxy that the environment names`,
+  explanation: t`The variables http_proxy and https_proxy send the calls of etcd, etcdctl and curl to a proxy, and the proxy refuses them or cannot reach the cluster. no_proxy must list every member (Go exempts only 127.0.0.1 and localhost by itself).`,
+  patterns: [
+    {
+      match: PROXY_ERROR,
+      certainty: 'proved',
+      values: (_match, { remote }): Record<string, string> => (remote === undefined ? {} : { address: remote }),
+    },
+    { match: /\bhttps?_proxy=\S/i, certainty: 'possible' },
+  ],
+  checks: [detectProxyInEnvironment],
+  blocksRequests: true,
+  leadsTo: ['tls-to-http-port'],
+  instructions: [
+    t`Put all members into no_proxy, for etcd’s service and for the shell, or unset the variables there.`,
+    t`"export" counts in that shell alone. A service has an environment of its own (systemctl edit; /etc/systemd/system/k3s.service.env for K3s, /etc/default/rke2-server for RKE2): add NO_PROXY there and restart it.`,
+  ],
+  commands: [
+    'env | grep -i proxy',
+    ({ select }) => select('Environment'),
+    'export no_proxy=127.0.0.1,localhost,{address}',
+    ({ restart }) => restart,
+  ],
+  unitDirectives: /^Environment$/,
+};

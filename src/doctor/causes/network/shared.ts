@@ -1,0 +1,32 @@
+import { anyCaseOf } from '../../any-of.ts';
+import { NO_ANSWER_CODE, REFUSED_CODE } from '../../checks/dials.ts';
+import type { DialEvidence } from '../../evidence.ts';
+import { isIpAddress } from '../../queries.ts';
+
+/** SRV records begin with "_", and are no hosts. */
+export const FAILED_LOOKUP =
+  /lookup (?<name>[^_\s:"][^\s:"]{0,252})(?: on \S{1,60}?)?: (?:no such host|NXDOMAIN|no DNS servers)/;
+
+/** Digits and dots alone, but no IPv4 address: etcd then asks DNS for it. */
+export const isMistypedAddress = (host: string): boolean => /^[\d.]+$/.test(host) && !isIpAddress(host);
+
+export const isMistyped = ({ groups }: RegExpExecArray): boolean => isMistypedAddress(groups?.name ?? '');
+
+export const isUnconnected = ({ stage, code = '' }: DialEvidence): boolean =>
+  stage === 'dns' || (stage === 'tcp' && (REFUSED_CODE.test(code) || NO_ANSWER_CODE.test(code)));
+
+/** What a proxy answers in the place of etcd, or a client that was sent to one. */
+export const PROXY_ERROR = anyCaseOf([
+  'proxyconnect tcp',
+  'Proxy Authentication Required',
+  'from proxy after CONNECT',
+  'proxy CONNECT aborted',
+  'CONNECT tunnel failed',
+  'ERR_ACCESS_DENIED',
+  /squid\/\d/,
+  'X-Squid-Error',
+  'failed to do connect handshake, response: ',
+  /Get "?https:\/\/[^\s"]{1,200}"?: (?:Forbidden|Bad Gateway|Service Unavailable|Gateway Time-?out|Method Not Allowed)/,
+  /Proxy (?:replied|returned)/,
+  'Could not resolve proxy',
+]);

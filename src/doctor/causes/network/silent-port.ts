@@ -1,0 +1,42 @@
+import { t } from '../../../base/language.ts';
+import { clusterIsHealthy } from '../../checks/contradictions.ts';
+import { checkDials } from '../../checks/dials.ts';
+import { isEndedWatch } from '../client/shared.ts';
+import type { Cause, Pattern } from '../types.ts';
+
+/** Small packets arrive and large ones do not: a certificate needs several. */
+const LOST_PACKETS: Pattern = {
+  match: /^curl: \(28\)/,
+  blames: 'nobody',
+  when: (_line, _match, lines) =>
+    lines.some(({ raw }) => /Client hello/i.test(raw)) && !lines.some(({ raw }) => /Server hello/i.test(raw)),
+  title: t`The connection opens, and then the TLS handshake gets no answer`,
+  instructions: [
+    t`If a large ping fails and a smaller one works, lower the MTU of the VPN or overlay network on both ends (WireGuard: MTU = 1380).`,
+    t`If the large ping works, etcd itself hangs or waits for a quorum: its log has the reason.`,
+  ],
+  commands: ['ping -c 3 -M do -s 1372 {remote}', 'ip link', ({ log }) => log()],
+};
+
+export const silentPort: Cause = {
+  id: 'silent-port',
+  family: 'network',
+  title: t`The port accepts the connection, but never answers or closes it at once`,
+  explanation: t`TCP works, but the handshake never starts. Usually etcd is running and waits for its peers: without a quorum it does not serve its client port. Otherwise a process hangs, or a load balancer (HAProxy, a Kubernetes service) has no running etcd behind it; etcd’s own log then has nothing.`,
+  patterns: [
+    LOST_PACKETS,
+    {
+      match: /(?:127\.0\.0\.1|localhost):2379 exceeded header timeout|TLS handshake timeout|SSL connection timeout/i,
+      blames: 'other',
+      when: (line, _match, lines) => !isEndedWatch(line, lines),
+    },
+  ],
+  checks: [checkDials],
+  covers: ['proxy-backend-dead'],
+  ruledOutBy: [clusterIsHealthy],
+  instructions: [
+    t`Check the logs of the members: is there a quorum? Restart a process that hangs or was paused (SIGSTOP) on its host.`,
+    t`With a load balancer: check its list of backends, and dial the members directly.`,
+  ],
+  commands: [({ status }) => status, ({ restart }) => restart],
+};

@@ -1,0 +1,195 @@
+import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
+import { matchFirst } from '../../checks/helpers.ts';
+import { isOfOtherEndpoint } from '../../checks/refused-names.ts';
+import { findVariable, isMeantForEtcd } from '../../checks/settings.ts';
+import { isAllWell } from '../../engine/outdated-lines.ts';
+import { isFailedCall } from '../../log/failed-call.ts';
+import { isOrderlyStop } from '../../log/manager.ts';
+import { isBriefDelay } from '../../log/recovered.ts';
+import { ifText } from '../../log/whole-text.ts';
+import { OWN_LOGIN } from '../access/shared.ts';
+import { ARCH_IS_SET } from '../start/shared.ts';
+import { type Cause, type Check, type Pattern, withDefaults } from '../types.ts';
+
+/** The same words in a failed call are an error. */
+const asRoutine = (patterns: readonly Pattern[]): Pattern[] =>
+  withDefaults({ on: 'text', blames: 'nobody' }, patterns).map((pattern) => ({
+    ...pattern,
+    when: (line, match, lines) => !isFailedCall(line) && pattern.when?.(line, match, lines) !== false,
+  }));
+
+/** In a saved cluster that works, refusing a revoked certificate is what its owner asked for. */
+const describeRevokedVisits: Check = (evidence) =>
+  evidence.door === 'profile' && isAllWell(evidence)
+    ? matchFirst(
+        asRoutine([
+          {
+            match: /certificate serial (\S{1,80}) revoked/,
+            summary: t`HOST refuses REMOTE, which still connects with the revoked certificate $1.`,
+          },
+        ]),
+      )(evidence)
+    : [];
+
+export const routineWarnings: Cause = {
+  id: 'routine-warnings',
+  family: 'noise',
+  title: t`Messages that healthy members print, too`,
+  explanation: t`At a normal start or stop open connections are cut, and a member does not know its peers for a moment. Other lines tell of a few requests that took some tenths of a second, one port for HTTP and gRPC, simple tokens, flags that a later release drops, a unit without Type=notify, a processor that the project does not test, a file in the data directory that etcd ignores (lost+found), or variables that Kubernetes or a container image sets and that only look like etcd’s.`,
+  patterns: asRoutine([
+    {
+      match: /exist, but the permission is|The recommended permission is|possible data leak|check file permission/,
+      summary: t`Other users of HOST can read the data directory, with all that is stored: set its mode to 0700.`,
+    },
+    {
+      match: /serving (?:insecure client requests|client traffic insecurely)/,
+      summary: t`HOST serves a port without TLS. That is usual for metrics and on 127.0.0.1; otherwise everybody who reaches the port can read and write all data.`,
+    },
+    // 3.5.20 and later no longer log most of them.
+    {
+      match:
+        /^(?:read tcp \S{1,120}: )?(?:read: )?(?:EOF|unexpected EOF|connection reset by peer|i\/o timeout|use of closed network connection)$/,
+      on: 'error',
+      when: ({ side }) => side === 'acceptor',
+      summary: t`REMOTE opens the port and closes it again: a load balancer, the kubelet or a port scan checks whether it is open. Let it ask the metrics port (/health) if the lines disturb.`,
+    },
+    {
+      match: /required revision has been compacted|too old resource version/,
+      summary: t`A client was away for longer than old revisions are kept. Most start again from the current one by themselves; restart one that does not.`,
+    },
+    // gRPC's keepalive: at most one ping in five seconds (--grpc-keepalive-min-time), and none without a request.
+    {
+      match: /too_many_pings|ENHANCE_YOUR_CALM|too many pings from/,
+      on: 'line',
+      summary: t`A client asks too often whether its connection is alive. It connects again by itself; a keepalive time of 30 seconds avoids this.`,
+    },
+    {
+      match: anyCaseOf([
+        'single port. This is not recommended',
+        'failed to detect default host',
+        'cannot get FDUsage on',
+        'simple token is not cryptographically signed',
+        '[WARNING] Deprecated',
+        'is deprecated',
+        'will be deprecated',
+        'going to be deprecated',
+        "Deprecated '--",
+        'v2-deprecation',
+        'checkpointing is enabled without persistence',
+        'Enable grpc-proxy',
+        'Failed to extract ServerMetadata',
+        /failed to find (?:client|peer) cert files/,
+        'AllowedCN is deprecated',
+        'Use of insecure cipher',
+        'path is already registered',
+        'the server is already initialized as member before',
+        'server has been already initialized',
+        /restarting (?:local )?member/,
+        'consistent index was never saved',
+        /discovery token (?:is )?ignored since/,
+        /(?:requested|apply request:) lease not found/,
+        'user canceled',
+        /ignoring (?:client|peer) auto TLS since certs given/,
+        'grpc service status changed',
+        'request stats',
+        /skipped (?:removing already removed|attributes update of removed|updating attributes of removed|unexpected non snapshot)/,
+        'alarm disarmed',
+        'higher-versioned member',
+        /member \S{1,40} has a higher version/,
+        /local etcd version \S{1,20} is not up-to-date/,
+        'exceeds maximum recommended',
+        'orphaned .snap.db file; deleting',
+        'but unused: shadowed by corresponding flag',
+        "'data-dir' was empty; using default",
+        'no data-dir provided, using default',
+        'failed to lock file',
+        /(?:closed|stopped) (?:an existing )?TCP streaming connection/,
+        'common name in gRPC-gateway proxy',
+        'default bcrypt',
+        'unregister the default Go collector',
+        'disabling backend quota',
+        'missing confstate information',
+        'registry/masterleases',
+        'unit file state for nm-cloud-setup',
+      ]),
+      when: ({ level, raw }) => level !== 'fatal' && !/illegal|disallowed|removed/.test(raw),
+    },
+    {
+      match:
+        /forgot to set Type=notify|failed to notify systemd for readiness|No socket$|found invalid file(?:\/dir)?\b|ignored file in WAL directory|unexpected non-snap file|\/health OK \(status code 200\)|Failed to detect storage schema version/,
+    },
+    { match: OWN_LOGIN, on: 'line' },
+    {
+      match: ARCH_IS_SET,
+      when: ({ level }, { groups }) => level !== 'error' && (level !== undefined || groups?.quoted !== undefined),
+    },
+    {
+      match: /unrecognized environment variable/,
+      // Kubernetes sets some for each service, and container images have their own.
+      when: ({ raw }) => !isMeantForEtcd(findVariable(raw)),
+    },
+    {
+      match: anyCaseOf([
+        'secure grpc server due to error',
+        'use of closed network connection',
+        'server is stopped',
+        'http: Server closed',
+        'grpc: the server has been stopped',
+        /mux: (?:server|listener) closed/,
+        'http2Server.HandleStreams failed to read frame',
+        'error reading from server: EOF',
+        /(?:recv|receive)[^"]{0,80}(?:context canceled|Canceled)/,
+        /failed to (?:receive|send) (?:lease keepalive|watch)[^"]{0,80}/,
+        'rpc error: code = Canceled',
+        'transport: loopyWriter',
+        /stream (?:reader|writer)[^"]{0,40}stopped/,
+        'aborting publish',
+        'stopped publish because',
+        'skipping goAttach',
+        'server stopping',
+        /closing (?:peer|client) listener/,
+        'waiting for it to exit before starting',
+        'leadership transfer failed',
+        /failed to find (?:remote peer|local node|member \S{1,40})\b/,
+        /failed to close\b/,
+        'connection close error',
+      ]),
+      when: ({ level, raw }) => level !== 'fatal' && !/CipherSuites|certificate|x509/.test(raw),
+    },
+    { match: /^context canceled$/, on: 'error' },
+    // etcd 3.0 to 3.2 tells so of its own gateway at each start.
+    { match: /client transport was broken/, program: ['etcd'], when: ({ program }) => program === 'etcd' },
+    {
+      match: /exec: \\*"(curl|wget|nc|env|bash|sh)\\*": executable file not found/,
+      summary: t`The image has no $1, so only the health check fails, not etcd. It can use ["CMD", "etcdctl", "endpoint", "health"] instead.`,
+    },
+    {
+      match: /Etcd was rolled back|static Pod hash for component etcd|couldn't upgrade control plane/,
+      summary: t`kubeadm could not upgrade etcd, which runs as before: the kubelet did not start the new pod in time. Its log has the reason; then repeat the upgrade.`,
+    },
+    {
+      match: /^x509: certificate is valid for /,
+      on: 'error',
+      when: (line) => isOfOtherEndpoint(line),
+      summary: t`The certificate of REMOTE is right: the client looks for the name of its first endpoint at all of them. Clients of etcd before 3.3.14 do that, as in kube-apiserver 1.13 to 1.16.2; upgrade them, since they stop if the first endpoint does.`,
+    },
+    { match: /took too long/, when: (line, _match, lines) => isBriefDelay(line, lines) },
+    // etcd 3.0 and 3.1 add it to each request above 10 ms.
+    {
+      match: /avoid queries with large range/,
+      when: (_line, _match, lines) =>
+        lines.every((each) => !/took too long/.test(each.message) || isBriefDelay(each, lines)),
+    },
+    {
+      match: /^received (?:signal; shutting down|\w+ signal, shutting down)/,
+      summary: t`HOST was asked to stop, and did so in order. If no user did that, its service manager or the kubelet did: their logs have the reason.`,
+      when: ifText(isOrderlyStop),
+    },
+    // What systemd could not do and says it goes on without, as in a container.
+    { match: /, ignoring(?::|\.?$)/i, program: ['systemd'], when: ({ program }) => program === 'systemd' },
+  ]),
+  checks: [describeRevokedVisits],
+  isHarmless: true,
+  instructions: 'Nothing.',
+};

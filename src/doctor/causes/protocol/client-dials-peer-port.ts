@@ -1,0 +1,71 @@
+import { t } from '../../../base/language.ts';
+import { checkDials } from '../../checks/dials.ts';
+import { hasReleaseBefore } from '../../checks/releases.ts';
+import { ifText } from '../../log/whole-text.ts';
+import { getMemberList } from '../../queries.ts';
+import type { Cause, Check } from '../types.ts';
+
+const DIAL_CLIENT_PORT = t`Dial port 2379 (what --listen-client-urls says), with https.`;
+
+/** Clients that ask the cluster for its members (Patroni, etcdctl 2) then dial that port, now and then only. */
+const detectAdvertisedPeerPort: Check = (evidence) =>
+  getMemberList(evidence).flatMap(({ name, clientUrls, peerUrls }) => {
+    // With the clients’ port it is the peer URL that is wrong.
+    const url = clientUrls.find((each) => peerUrls.includes(each) && !/:(?:2379|4001)$/.test(each));
+    if (url === undefined) return [];
+    return {
+      title: t`{host} sends clients to its peer port`,
+      hosts: [name],
+      text: t`The member list has ${url} for ${name} as its client URL and as its peer URL.`,
+      values: { host: name },
+      instructions: t`Set --advertise-client-urls of {host} to the port of its --listen-client-urls (2379), and restart that member. Clients that keep the member list need a restart, too.`,
+      commands: [({ settings }) => settings, 'etcdctl member list -w table'],
+    };
+  });
+
+export const clientDialsPeerPort: Cause = {
+  id: 'client-dials-peer-port',
+  family: 'protocol',
+  title: t`A client dials the peer port`,
+  explanation: t`Clients use the client port (2379); on the peer port (2380) only members talk to each other. A client that dials the peer port gets "404", an end of file or nothing.`,
+  patterns: [
+    {
+      match:
+        /(?:endpoint(?:s)?[= /:"]|^|[`'" ])(?:https?:\/\/)?[\w.[\]:-]{1,80}:2380 is unhealthy|Failed to get the status of endpoint \S{1,120}:2380\b/,
+      blames: 'nobody',
+    },
+    // The client port has locks and elections since 3.2.
+    {
+      match: /unknown service (?:v3lockpb|v3electionpb)\b/,
+      blames: 'nobody',
+      when: ifText((lines) => !hasReleaseBefore(lines, '3.2.0')),
+      instructions: [
+        DIAL_CLIENT_PORT,
+        t`If the client does so already, this etcd is older than 3.2, which has no locks and elections yet: upgrade it.`,
+      ],
+    },
+    // The paths of clients are not served there.
+    {
+      match: /\bcurl\b.{0,400}:2380\/(?:health|metrics|v[23]\w*\/)/,
+      blames: 'nobody',
+      when: ifText((lines) => lines.some(({ raw }) => /\b404\b|not found/i.test(raw))),
+    },
+    {
+      match: /"target":"[^"]{1,120}:2380"|--?endpoints?[= ]\S{0,200}:2380\b/,
+      blames: 'nobody',
+      when: ({ program, raw }) => program !== 'etcd' && !/grpc-proxy/.test(raw),
+    },
+    {
+      match:
+        /grpc: Server\.Serve failed to complete security handshake|transport: received the unexpected content-type "text\/plain/,
+      certainty: 'possible',
+      blames: 'nobody',
+    },
+  ],
+  checks: [checkDials, detectAdvertisedPeerPort],
+  blocksRequests: true,
+  // Whatever such a client says, the port answers as it does to members.
+  leadsTo: ['http-to-tls-port'],
+  instructions: DIAL_CLIENT_PORT,
+  commands: ['etcdctl --endpoints=https://ADDRESS:2379 endpoint health'],
+};

@@ -1,0 +1,72 @@
+import { t } from '../../../base/language.ts';
+import { checkDials } from '../../checks/dials.ts';
+import { readTypedCommands } from '../../log/typed-command.ts';
+import { ifText, judgeOnce } from '../../log/whole-text.ts';
+import type { Cause } from '../types.ts';
+import { isCutOffByPeer, isPeerLine, NOT_TLS } from './shared.ts';
+
+/** What both ends print of plain HTTP on a port with TLS. */
+const PLAIN_TO_TLS =
+  /Client sent an HTTP request to an HTTPS server|malformed HTTP response "?\\*x15\\*x03|Received HTTP\/0\.9 when not allowed|http2: frame too large(?!.{0,40}HTTP\/1)|net\/http: HTTP\/1\.x transport connection broken: malformed HTTP|Hex dump for first \d bytes: 1503|http2 error: .{0,40}frame with invalid size|GoAway\(b"", FRAME_SIZE_ERROR/i;
+
+/** A client for HTTP/2 says so of any answer in HTTP/1, which the peer port gives with TLS, too. */
+const FRAMES = /frame too large|error reading server preface/;
+const dialsPeerPort = judgeOnce((lines) => lines.some(({ raw }) => /\bendpoints?\b.{0,40}https:\S*:2380\b/.test(raw)));
+
+export const httpToTlsPort: Cause = {
+  id: 'http-to-tls-port',
+  family: 'protocol',
+  title: t`A client uses plain HTTP on a port that expects TLS`,
+  explanation: t`The client’s URL begins with http:// (or has no scheme, which etcdctl treats as http), but this port uses TLS. etcd closes the connection; older versions give no answer at all.`,
+  confusedWith: { 'peer-http-https-mix': t`If another member dials the peer port, the peer URLs are wrong.` },
+  patterns: [
+    {
+      match: NOT_TLS,
+      on: 'text',
+      certainty: 'proved',
+      blames: 'other',
+      when: (line) => line.side === 'acceptor' && line.port === 'client',
+    },
+    // etcd up to 3.4 prints the same for both of its ports.
+    {
+      match: NOT_TLS,
+      on: 'text',
+      blames: 'other',
+      when: (line, _match, lines) =>
+        line.side === 'acceptor' && line.port === undefined && !isPeerLine(line) && !isCutOffByPeer(lines),
+    },
+    // Both ends print this, and the line does not show which one did.
+    {
+      match: NOT_TLS,
+      on: 'text',
+      certainty: 'possible',
+      blames: 'other',
+      when: (line) => line.side === undefined && !isPeerLine(line),
+    },
+    {
+      match: PLAIN_TO_TLS,
+      certainty: 'proved',
+      when: (line, _match, lines) => !isPeerLine(line) && !(FRAMES.test(line.raw) && dialsPeerPort(lines)),
+    },
+    {
+      match:
+        /Get "?http:\/\/\S{1,200}:(?:2379|4001)\/\S{0,80}: (?:read tcp \S{1,120}: )?.{0,40}(?:connection reset|EOF)/,
+      blames: 'nobody',
+    },
+    // The command is above its output.
+    {
+      match: /(?:^|[:=] )(?:connection closed|transport is closing|EOF)$/,
+      on: 'text',
+      program: ['etcdctl'],
+      blames: 'other',
+      when: ifText((lines) => readTypedCommands(lines).isPlain),
+    },
+  ],
+  checks: [checkDials],
+  blocksRequests: true,
+  instructions: [
+    t`Write https:// before the address, and give the client the CA, its certificate and its key.`,
+    t`For /metrics and /health alone dial the plain port of --listen-metrics-urls, with kubeadm 2381.`,
+  ],
+  commands: ['etcdctl --endpoints=https://{target} --cacert CA --cert CERTIFICATE --key KEY endpoint health'],
+};

@@ -1,0 +1,79 @@
+import { t } from '../../../base/language.ts';
+import { forEachDial, forEachMember } from '../../checks/helpers.ts';
+import { findSetting, formatSetting, hasKnownSettings, splitList } from '../../queries.ts';
+import type { Cause } from '../types.ts';
+import { getTlsRange } from './shared.ts';
+
+/** RFC 8446, 6.2. */
+const ALERT = { handshakeFailure: 40, protocolVersion: 70 } as const;
+
+/** TLS versions and cipher suites that two ends have in common. */
+const detectMembersWithoutCommonTls = forEachMember((member, { members }) =>
+  members.filter(hasKnownSettings).flatMap((other) => {
+    const [{ min, from }, { max, to }] = [getTlsRange(member), getTlsRange(other)];
+    if (other === member || !hasKnownSettings(member) || from <= to) return [];
+    return {
+      hosts: [member.name, other.name],
+      text: t`${member.name} requires at least ${min}, but ${other.name} supports at most ${max}.`,
+    };
+  }),
+);
+
+const detectRefusedTlsVersion = forEachDial(({ alert, code = '', url }) =>
+  alert === ALERT.protocolVersion || /UNSUPPORTED_PROTOCOL|ALERT_PROTOCOL_VERSION/.test(code)
+    ? { text: t`${url} refuses TLS 1.2 and 1.3.`, values: { target: url } }
+    : undefined,
+);
+
+/** Suites of TLS 1.2 name the type of the certificate's key. */
+const detectNoCommonCipher = forEachMember((member, { dials }) => {
+  const setting = findSetting(member, 'cipher-suites');
+  const suites = splitList(setting?.value ?? '').filter((name) => !/^TLS_(?:AES|CHACHA20)/.test(name));
+  const key = member.files['server-cert']?.certificates[0]?.publicKeyAlgorithm;
+  if (setting === undefined || suites.length === 0 || key === undefined) return undefined;
+  const refused = dials.some(
+    ({ to, alert, certificate }) => to === member.name && alert === ALERT.handshakeFailure && certificate === 'client',
+  );
+  const fits = suites.some((name) => name.includes(key.startsWith('rsa') ? '_RSA_' : '_ECDSA_'));
+  if (fits || !(refused || getTlsRange(member).to === 0)) return undefined;
+  return {
+    text: t`${member.name} has ${formatSetting(setting)}, but none of these suites supports its key (${key}).`,
+    values: { target: member.clientUrl ?? '' },
+  };
+});
+
+export const noCommonVersion: Cause = {
+  id: 'no-common-version',
+  family: 'protocol',
+  title: t`The two ends have no TLS version or cipher suite in common`,
+  explanation: t`etcd supports TLS 1.2 and 1.3, with --tls-min-version=TLS1.3 only the latter; older clients, proxies and libraries are refused. --cipher-suites limits TLS 1.2: an ECDSA certificate needs suites with ECDSA in their names, an RSA one those with RSA. TLS 1.3 has its own suites, so clients that use it do not show the problem. FIPS mode (GODEBUG=fips140=only) forbids X25519, Ed25519, ChaCha20, MD5 and short keys.`,
+  patterns: [
+    {
+      match:
+        /tls: client offered (?:only unsupported|an unsupported, maximum protocol) versions?|tls: client offered TLS version older|tls: (?:server selected unsupported protocol version|protocol version not supported|no supported versions satisfy|unsupported SSLv2 handshake|client using inappropriate protocol fallback)|alert protocol version|ALERT_PROTOCOL_VERSION|unsupported protocol|legacy sigalg disallowed|no protocols available|NO_PROTOCOLS_AVAILABLE/i,
+      certainty: 'proved',
+      blames: 'nobody',
+      when: ({ raw }) => !/unsupported protocol scheme/.test(raw),
+    },
+    {
+      match:
+        /tls: no (?:cipher suite|ECDHE curve|key exchanges) supported by both|tls: no supported elliptic curves|tls: peer doesn't support (?:any of )?the certificate(?:'s| custom) signature algorithms|tls: server (?:chose an unconfigured cipher suite|selected unsupported (?:curve|group))|tls: (?:server )?certificate (?:cannot be used with the selected cipher|contains incorrect key type for)|tls: (?:client )?certificate used with invalid signature algorithm|Ed25519 public keys are not supported before|BAD_ECC_CERT|tls: client doesn't support (?:certificate curve|selected certificate)|no shared cipher|insufficient security level|NO_SHARED_CIPHER|NO_CIPHER_MATCH|no ciphers available/i,
+      certainty: 'proved',
+      blames: 'nobody',
+    },
+    {
+      match:
+        /not allowed\s+in FIPS 140-only mode|FIPS 140-only|tls: no FIPS compatible|FIPS 140-3 requires|fips140: |disabled for fips|FIPS mode requested|FIPS_mode_set|use of (?:X25519|Ed25519|ChaCha20|MD5|SHA-1) is not allowed/i,
+      certainty: 'proved',
+    },
+    { match: /(?<!SSL )handshake.failure/i, certainty: 'possible', blames: 'nobody' },
+  ],
+  checks: [detectMembersWithoutCommonTls, detectRefusedTlsVersion, detectNoCommonCipher],
+  blocksRequests: true,
+  suggestedBy: { upgraded: 6 },
+  instructions: [
+    t`Bring the older end up to TLS 1.2 or later, or lower --tls-min-version to TLS1.2. Take --cipher-suites out, or add suites that fit the kind of the key.`,
+    t`In FIPS mode use ECDSA P-256 or P-384 and suites with AES-GCM, or run with fips140=on, which allows the rest.`,
+  ],
+  commands: ['openssl s_client -connect {target} -tls1_2 -cipher ALL </dev/null'],
+};

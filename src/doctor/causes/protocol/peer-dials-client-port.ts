@@ -1,0 +1,51 @@
+import { t } from '../../../base/language.ts';
+import { getSettingUrls, getSettingValue, type UrlParts } from '../../queries.ts';
+import { UPDATE_PEER_URLS } from '../remedies.ts';
+import { type Cause, onlyIf } from '../types.ts';
+import { checkPeerUrls } from './shared.ts';
+
+/** A member was added with the client port in its peer URL. */
+const UNMATCHED =
+  /unmatched member while checking PeerURLs \("(?<own>https?:\/\/[^"]{1,260}:2380)"[^!]{0,300}!= "(?<listed>https?:\/\/[^"]{1,260}:2379)"/;
+const MEMBER_ID = /ID:(?<id>[0-9a-f]{8,16}) RaftAttributes:\{PeerURLs:\[$/;
+
+const detectPeerOnClientPort = checkPeerUrls(
+  (urls, to) => {
+    const has = (flag: string, { port }: UrlParts) => getSettingUrls(to, flag).some((each) => each.port === port);
+    return urls.find((url) => has('listen-client-urls', url) && !has('listen-peer-urls', url));
+  },
+  (source, url, to) =>
+    t`${to.name} listens for clients at ${getSettingValue(to, 'listen-client-urls')}; ${source} has that port in its peer URL ${url}.`,
+);
+
+export const peerDialsClientPort: Cause = {
+  id: 'peer-dials-client-port',
+  family: 'protocol',
+  title: t`A peer URL points to a client port`,
+  explanation: t`A peer URL in --initial-cluster or in the member list has the client port (2379). What answers there does not talk to peers, and it may show another certificate.`,
+  patterns: [
+    {
+      match:
+        /unexpected http status (?:Not Found|"?404)|(?:PeerURLs|peer-urls?|remote-peer-url|peer url)\W{0,3}[^,\s]{0,60}:2379\b/i,
+      program: ['etcd'],
+      blames: 'other',
+      when: ({ error }) => !UNMATCHED.test(error),
+    },
+    {
+      match: UNMATCHED,
+      on: 'text',
+      certainty: 'proved',
+      summary: t`The member list has $2 for HOST, which starts with $1.`,
+      // The line lists all members: the id is that of the one with the wrong URL.
+      values: ({ groups = {} }, { error }) => ({
+        address: new URL(groups.own ?? '').host.replace(/:\d+$/, ''),
+        ...MEMBER_ID.exec(error.slice(0, error.indexOf(`[${groups.listed}]`) + 1))?.groups,
+      }),
+    },
+  ],
+  checks: [detectPeerOnClientPort],
+  leadsTo: ['peer-url-not-registered', 'wrong-ca', 'cluster-id-mismatch'],
+  instructions: t`Correct the peer URL: "member update", or --initial-cluster before the first start. Then start the member again.`,
+  commands: [onlyIf('quorum', 'etcdctl member update {id} --peer-urls=https://{address}:2380')],
+  remedies: { profile: UPDATE_PEER_URLS },
+};

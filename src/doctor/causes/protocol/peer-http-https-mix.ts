@@ -1,0 +1,46 @@
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { getSettingValue } from '../../queries.ts';
+import { UPDATE_MEMBER } from '../remedies.ts';
+import { type Cause, onlyIf } from '../types.ts';
+import { checkPeerUrls, isCutOffByPeer, isPeerLine, listOutside, NOT_TLS } from './shared.ts';
+
+/** Compares the schemes of the dialled peer URLs with those of the listeners. */
+const detectMixedPeerSchemes = checkPeerUrls(
+  (urls, to) => {
+    const schemes = unique(listOutside(to, 'listen-peer-urls').map(({ scheme }) => scheme));
+    if (schemes.length !== 1) return undefined;
+    return urls.find(({ scheme }) => scheme !== schemes[0] && /^https?$/.test(scheme));
+  },
+  (source, url, to) =>
+    t`${to.name} listens for peers at ${getSettingValue(to, 'listen-peer-urls')}; ${source} has ${url} for it.`,
+);
+
+export const peerHttpHttpsMix: Cause = {
+  id: 'peer-http-https-mix',
+  family: 'protocol',
+  title: t`Some members dial their peers with http, others with https`,
+  explanation: t`The peer URLs are stored in the cluster’s data: --initial-cluster counts at the first start only. If TLS is enabled later by editing flags, the ports use TLS while the members still dial http://. Change the peer URLs in the cluster (member update), one after another. The same happens when --initial-cluster has http for some members.`,
+  confusedWith: { 'http-to-tls-port': t`If a client dials http on the client port, correct the client’s URL.` },
+  patterns: [
+    {
+      match: NOT_TLS,
+      on: 'text',
+      blames: 'other',
+      when: (line, _match, lines) => isPeerLine(line) || (line.port === undefined && isCutOffByPeer(lines)),
+    },
+    { match: /http: server gave HTTP response to HTTPS client/, on: 'text', blames: 'other', when: isPeerLine },
+    { match: /malformed HTTP response "?\\*x15\\*x03/, when: isPeerLine },
+  ],
+  checks: [detectMixedPeerSchemes],
+  leadsTo: ['http-to-tls-port', 'tls-to-http-port', 'cluster-id-mismatch'],
+  // Members that cannot reach each other have no quorum, so "member update" would time out if it came first.
+  instructions: [
+    t`Reconnect the members first: set --listen-peer-urls back to the scheme that the others dial (usually http://) and restart. Then move one member at a time to https.`,
+    onlyIf('quorum', t`For each member, run "member update", set its peer URLs to https://, and restart it.`),
+    t`Keep the peer certificate settings on all members throughout. No data is lost.`,
+  ],
+  commands: ['etcdctl member list', UPDATE_MEMBER],
+  fixedBy: 'peer-tls',
+  approach: t`Set --listen-peer-urls back to the scheme that the others dial. Then move one member at a time to https with "member update".`,
+};

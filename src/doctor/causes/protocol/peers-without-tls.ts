@@ -1,0 +1,31 @@
+import { t } from '../../../base/language.ts';
+import { findListed } from '../../../etcd/members.ts';
+import { isHttp } from '../../../etcd/peer-tls.ts';
+import { forEachMember } from '../../checks/helpers.ts';
+import { getMemberList, getSettingValue } from '../../queries.ts';
+import type { Cause } from '../types.ts';
+
+/**
+ * The list and the listener agree on http, so the members reach each other. Only a profile says that https is wanted; a manually
+ * created cluster may use http on purpose. If list and listener differ, the cause is `peer-http-https-mix`.
+ */
+const detectPeersWithoutTls = forEachMember((member, evidence) => {
+  const urls = findListed(getMemberList(evidence), member)?.peerUrls ?? [];
+  const isWanted = evidence.door === 'profile' && !getSettingValue(member, 'listen-peer-urls').startsWith('https:');
+  return isWanted && urls.length > 0 && urls.every(isHttp)
+    ? t`The member list has ${urls.join(', ')} for ${member.name}, but the profile requires https.`
+    : undefined;
+});
+
+export const peersWithoutTls: Cause = {
+  id: 'peers-without-tls',
+  family: 'protocol',
+  title: t`Members connect to each other without TLS: their peer URLs are http`,
+  explanation: t`Members send each other every key and value of the cluster unencrypted, and any host that reaches a peer port can connect. The peer URLs are stored in the data of the cluster, not only in the flags. They can be changed there one after another. All data is kept, and no data directory has to be deleted.`,
+  checks: [detectPeersWithoutTls],
+  leadsTo: ['tls-to-http-port', 'tls-off-despite-files'],
+  instructions: t`First give every member its peer certificate, key and CA. Then, one member after another, change its URL with "member update" and in its settings, and restart it. No data is lost.`,
+  commands: ['etcd-wizard doctor PROFILE --fix'],
+  fixedBy: 'peer-tls',
+  approach: t`Change the peer URLs, both in the member list and in each member’s settings.`,
+};

@@ -1,0 +1,156 @@
+import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
+import { checkDials } from '../../checks/dials.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { detectTlsInterception } from '../../checks/trust.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine } from '../../evidence.ts';
+import { ifText } from '../../log/whole-text.ts';
+import { PROXY_ERROR } from '../network/shared.ts';
+import type { Cause, Check, Observation, Pattern } from '../types.ts';
+
+/** The sentence of Envoy, which a service mesh puts before each pod. */
+const IN_MESH: Pattern = {
+  match: /upstream connect error or disconnect\/reset before headers/,
+  blames: 'nobody',
+  when: (_line, _match, lines) =>
+    lines.some(({ raw }) => /\b(?:istio|linkerd|service mesh|sidecar|envoy)\b/i.test(raw)),
+  title: t`The proxy of a service mesh stands between etcd and its clients, and breaks their connections`,
+  instructions: [
+    t`Members find each other and speak TLS by themselves, before the mesh’s proxy is ready. Leave etcd’s pods out of it: label them sidecar.istio.io/inject: "false", and make them anew.`,
+    t`Clients in the mesh then need etcd’s ports left out as well: the annotation traffic.sidecar.istio.io/excludeOutboundPorts: "2379" on their pods.`,
+  ],
+  commands: ['kubectl get pods -o wide', 'kubectl get namespace --show-labels'],
+};
+
+/** In words, or by the name that clients dial. */
+const BALANCER =
+  /\b(?:behind|through|in front of)\b.{0,40}\b(?:ELB|ALB|NLB|load ?balancer|haproxy|nginx|envoy|ingress)\b|(?:servers?|endpoints?|address|hosts?)["']?[=: ]+\S{0,80}(?:load-?balancer|\belb\b|\blb\b|haproxy|ingress)/i;
+/** Connected, and cut off while speaking HTTP/2. */
+const CUT_OFF =
+  /transport is closing|code = (?:13|Internal)\b|RST_STREAM|GOAWAY|server preface|connection closed before|http2: /i;
+
+/** One that reads the requests has a certificate of its own, and etcd never sees that of the client. */
+const ENDS_TLS =
+  /\b(?:AWS )?ALB\b|application (?:load ?balancer|gateway)|\bACM certificate|(?:TLS|SSL)[- ](?:termination|offload\w*)|terminat\w+ (?:the )?(?:TLS|SSL|https)|\bssl_certificate\s+\/|\bbind\b.*\bssl crt\b|kind: Ingress$/i;
+/** It may also be etcd's client itself, with a certificate of its own: then its errors are a client's. */
+const READS_REQUESTS = /\bproxy_pass\s+https?:|\bgrpc_pass\b|^mode http\b/;
+const FORWARDS = /^mode tcp\b|^stream\s*\{|ssl[-_]?passthrough|IngressRouteTCP|\bNLB\b|\blayer 4\b/i;
+/** The proxy's own error about its connection to etcd. */
+const OF_BACKEND = /, upstream: "|, reason: (?:Layer\d|Socket error)/;
+const FAILS =
+  /deadline exceeded|bad certificate|certificate required|didn't provide a certificate|handshake|unhealthy|code = Unavailable|UNAVAILABLE/;
+const IDLE = /\btimeout (?:client|server|tunnel)\b|proxy_timeout|idle[ _-]?timeout|every \d+ ?(?:s|sec\w*|min\w*)\b/i;
+
+/** A user notices that nothing comes any more, and no program says why. */
+const FALLS_SILENT =
+  /\b(?:watch\w*|events?|updates?|streams?)\b.{0,60}\b(?:stop\w*|no longer|silent\w*|hang\w*|lost|miss\w*)\b/i;
+
+/** The balancer forwards TCP as it should, and closes what is quiet for too long: a watch without events. */
+const ofIdleWatches = (named: LogLine, cut: readonly LogLine[]): Observation => ({
+  title: t`The load balancer in front of etcd closes connections that are quiet for a while, such as watches`,
+  text: [quoteLine(named), ...cut.slice(0, 2).map(quoteLine)],
+  lines: cut,
+  instructions: [
+    t`Raise its time limit for quiet connections (HAProxy: timeout client, server and tunnel; nginx: proxy_timeout) to an hour, and let the client send keepalives more often than that: every 30 seconds (Go: DialKeepAliveTime).`,
+    t`Or give the client the addresses of all members and no load balancer: etcd’s client balances by itself.`,
+  ],
+});
+
+const ofEndedTls = (named: LogLine, failed: readonly LogLine[]): Observation => ({
+  title: t`The load balancer in front of etcd ends TLS itself, so etcd does not get the client’s certificate`,
+  text: [quoteLine(named), ...failed.slice(0, 2).map(quoteLine)],
+  lines: failed,
+  instructions: [
+    t`Let it forward TCP unchanged (AWS: a network load balancer with a TCP listener; nginx: "stream"; HAProxy: "mode tcp"; an ingress: TLS passthrough). The name that clients dial then belongs into the certificates of all members.`,
+    t`Or give the client the addresses of all members and no load balancer: etcd’s client balances by itself.`,
+  ],
+  commands: ['openssl s_client -connect HOST:PORT -showcerts </dev/null | grep issuer'],
+});
+
+/** A load balancer in front of etcd that its clients' requests do not get through. */
+const detectBalancer: Check = inPastedText(({ lines, clientSettings }) => {
+  const forwards = lines.some(({ raw }) => FORWARDS.test(raw));
+  const isClient = clientSettings?.certificate !== undefined || lines.some(({ raw }) => OF_BACKEND.test(raw));
+  const endsTls = ({ raw, program }: LogLine): boolean =>
+    program !== 'etcd' && (ENDS_TLS.test(raw) || (!isClient && READS_REQUESTS.test(raw)));
+  const ends = forwards ? undefined : lines.find(endsTls);
+  const failed = lines.filter(
+    (line) => line !== ends && FAILS.test(line.raw) && !/\bx509: |no such host/.test(line.raw),
+  );
+  return ends !== undefined && failed.length > 0 ? [ofEndedTls(ends, failed)] : detectCutOff(lines, forwards);
+});
+
+function detectCutOff(lines: readonly LogLine[], forwards: boolean): Observation[] {
+  const named = lines.find(({ raw, program }) => program !== 'etcd' && BALANCER.test(raw));
+  const broken = lines.filter(({ raw, program }) => program !== 'etcd' && CUT_OFF.test(raw));
+  const cut = broken.length > 0 ? broken : lines.filter(({ raw, isProse }) => isProse && FALLS_SILENT.test(raw));
+  if (named !== undefined && cut.length > 0 && forwards && lines.some(({ raw }) => IDLE.test(raw)))
+    return [ofIdleWatches(named, cut)];
+  if (named === undefined || broken.length === 0) return [];
+  return [
+    {
+      title: t`The load balancer in front of etcd does not forward gRPC (HTTP/2)`,
+      text: [quoteLine(named), ...cut.slice(0, 2).map(quoteLine)],
+      lines: cut,
+      instructions: [
+        t`Give the client the addresses of all members and no load balancer: etcd’s client balances by itself.`,
+        t`If there has to be one, let it forward TCP unchanged (AWS: a network load balancer; nginx: "stream"; HAProxy: "mode tcp"), with time limits above those of idle watches.`,
+      ],
+    },
+  ];
+}
+
+export const proxyWithoutHttp2: Cause = {
+  id: 'proxy-without-http2',
+  family: 'protocol',
+  title: t`A load balancer or proxy decrypts TLS itself, or does not forward gRPC (HTTP/2)`,
+  explanation: t`Clients use gRPC to connect to etcd. gRPC needs HTTP/2 on the whole path, and the client certificate has to reach etcd. A load balancer that reads the requests (layer 7), a company proxy or a virus scanner breaks both and presents its own certificate; one that forwards TCP (layer 4, TLS passthrough) works.`,
+  patterns: [
+    IN_MESH,
+    {
+      match: anyCaseOf([
+        'missing selected ALPN property',
+        'unexpected ALPN protocol',
+        /tls: (?:server|client) (?:did not|selected unadvertised|advertised unrequested) .{0,30}(?:ALPN|application protocol)/,
+        'unsupported application protocols',
+        'frame header looked like an HTTP/1.1 header',
+        /unexpected HTTP status code received from server: (?!404)\d{3}/,
+        /received (?:the )?unexpected content-type "?text\/html/,
+        'malformed header: missing HTTP content-type',
+        /Hex dump for first \d bytes: 48545450|Trying to connect an http1\.x server/,
+        'transport: missing content-type',
+        /http2: server sent GOAWAY.{0,80}HTTP_1_1_REQUIRED/,
+        'HTTP_1_1_REQUIRED',
+        /first record does not look like a TLS handshake.{0,80}nginx/,
+        'tls: no application protocol',
+        'ALERT_NO_APPLICATION_PROTOCOL',
+        /(?:400 No required SSL certificate|The plain HTTP request was sent to HTTPS port)/,
+      ]),
+      // These mean that the proxy itself does not reach etcd.
+      blames: 'nobody',
+      when: ({ raw }) => !/\b50[234] \(/.test(raw),
+    },
+    {
+      match:
+        /\b(?:Zscaler|Netskope|BlueCoat|Blue Coat|Palo Alto|FortiGate|Fortinet|Sophos|Cisco Umbrella|Kaspersky|Avast|ESET|Check Point|WatchGuard|mitmproxy|Squid)\b|Kubernetes Ingress Controller Fake Certificate|TRAEFIK DEFAULT CERT|tls: downgrade attempt detected/,
+      // The proxy's own refusal is the cause of its own.
+      blames: 'nobody',
+      when: ({ raw }) => !PROXY_ERROR.test(raw),
+    },
+    {
+      match: /client connection is closing|client transport was broken|transport is closing/,
+      certainty: 'possible',
+      blames: 'nobody',
+      when: ifText((lines) => lines.some(({ raw }) => /\b(?:nginx|haproxy|traefik|envoy|load ?balancer)\b/i.test(raw))),
+    },
+  ],
+  checks: [checkDials, detectTlsInterception, detectBalancer],
+  blocksRequests: true,
+  leadsTo: ['client-without-certificate', 'wrong-ca'],
+  instructions: [
+    t`Configure the load balancer to forward TCP unchanged, or give the clients all member URLs and no load balancer: etcd’s client balances itself.`,
+    t`Exempt the members from a company’s proxy (no_proxy).`,
+  ],
+  commands: ['openssl s_client -connect {target} -showcerts </dev/null | grep issuer'],
+};

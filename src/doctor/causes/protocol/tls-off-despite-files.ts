@@ -1,0 +1,33 @@
+import { t } from '../../../base/language.ts';
+import { portHasTls } from '../../checks/contradictions.ts';
+import { findSetting, formatSetting } from '../../queries.ts';
+import type { Cause } from '../types.ts';
+import { forEachPort, listOutside } from './shared.ts';
+
+/** etcd logs one warning ("scheme is HTTP while key and cert files are present") and serves in plain text. */
+const detectTlsOffDespiteFiles = forEachPort((member, port, prefix) => {
+  const urls = listOutside(member, `listen-${port}-urls`);
+  const file = findSetting(member, `${prefix}cert-file`);
+  if (!file?.value || urls.length === 0 || urls.some(({ scheme }) => scheme !== 'http')) return undefined;
+  return t`has ${formatSetting(file)} and listens at ${urls.map(({ url }) => url).join(', ')} without TLS`;
+});
+
+export const tlsOffDespiteFiles: Cause = {
+  id: 'tls-off-despite-files',
+  family: 'protocol',
+  title: t`Certificate files are configured, but the listen URL is http, so TLS is off`,
+  explanation: t`The scheme of the listen URL decides whether etcd uses TLS. With http:// it ignores certificate, key and CA, and accepts every client without a certificate.`,
+  patterns: [
+    {
+      match:
+        /scheme is (?:HTTP|http or unix) while|The scheme of (?:client|peer) url \S{1,200} is HTTP while|ignoring (?:key and cert files|client cert auth)|key\/cert files are presented\. Ignored/i,
+      on: 'text',
+      certainty: 'proved',
+    },
+  ],
+  checks: [detectTlsOffDespiteFiles],
+  ruledOutBy: [portHasTls],
+  leadsTo: ['tls-to-http-port', 'peer-http-https-mix'],
+  instructions: t`Change --listen-client-urls and --advertise-client-urls (or the peer ones) to https:// and restart the member. Change the peer URLs of an existing cluster with "member update".`,
+  fixedBy: 'peer-tls',
+};

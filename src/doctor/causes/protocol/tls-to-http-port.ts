@@ -1,0 +1,64 @@
+import { t } from '../../../base/language.ts';
+import { checkDials } from '../../checks/dials.ts';
+import { ifText } from '../../log/whole-text.ts';
+import type { Cause } from '../types.ts';
+import { isPeerLine, NOT_TLS } from './shared.ts';
+
+export const tlsToHttpPort: Cause = {
+  id: 'tls-to-http-port',
+  family: 'protocol',
+  title: t`A client uses TLS on a port that answers in plain HTTP`,
+  explanation: t`The client’s URL begins with https://, but this port has no TLS: its listen URL is http:// (etcd then ignores its certificate files), it is the metrics port, or another program has the port.`,
+  confusedWith: { 'peer-http-https-mix': t`If a member dials a peer, the peer URLs are wrong.` },
+  patterns: [
+    {
+      match: /http: server gave HTTP response to HTTPS client/,
+      on: 'text',
+      certainty: 'proved',
+      blames: 'other',
+      when: (line) => !isPeerLine(line),
+    },
+    {
+      match:
+        /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|https:.{0,200} is unhealthy: .{0,40}timed out/,
+      blames: 'other',
+      when: ifText((lines) =>
+        lines.some(({ raw }) =>
+          /serving (?:insecure client requests|client traffic insecurely)|healthy result from http:/.test(raw),
+        ),
+      ),
+    },
+    {
+      match: NOT_TLS,
+      on: 'text',
+      certainty: 'proved',
+      blames: 'other',
+      when: (line) => line.side === 'dialler' && !isPeerLine(line),
+    },
+    {
+      match: NOT_TLS,
+      on: 'text',
+      certainty: 'possible',
+      blames: 'other',
+      when: (line) => line.side === undefined && !isPeerLine(line),
+    },
+    {
+      match:
+        /wrong version number|WRONG_VERSION_NUMBER|bogus greeting\b.{0,20}"\\*x16\\*x03|received record with version|not an SSL\/TLS record|tls: record overflow|packet length too long|http request routines|unknown protocol(?= |$)|record layer failure|Unsupported or unrecognized SSL message/i,
+      program: ['curl', 'openssl', 'go', 'etcdctl', 'etcd'],
+      blames: 'other',
+      when: ({ raw }) => /SSL|TLS|curl|greeting/i.test(raw) && !/unsupported protocol/.test(raw),
+    },
+  ],
+  checks: [checkDials],
+  blocksRequests: true,
+  instructions: t`Dial http://, or turn on TLS for this port with an https:// listen URL and certificate files.`,
+  commands: ['curl -sS http://{target}/version', ({ settings }) => settings],
+  fixedBy: 'replay',
+  remedies: {
+    profile: {
+      instructions: t`If it is the client port of a member, a replay gives it TLS, and all data stays. The metrics port has none: dial http:// there.`,
+      commands: ['etcd-wizard replay PROFILE'],
+    },
+  },
+};

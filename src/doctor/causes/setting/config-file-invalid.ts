@@ -1,0 +1,113 @@
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { isConfigKey } from '../../../etcd/known-flags.ts';
+import { anyCaseOf } from '../../any-of.ts';
+import { etcdIsRunning } from '../../checks/contradictions.ts';
+import { forEachMember } from '../../checks/helpers.ts';
+import { checkUnknownSettings, isYaml } from '../../checks/settings.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+
+/** Kubernetes and OpenShift read their own files with the same words. */
+const OF_KUBERNETES = /in object \*?\w+\./;
+
+/** How a value is written in YAML, by the type that Go names. 3.3 made --auto-compaction-retention a text, 3.4 --log-outputs a list. */
+const AS_TYPE: readonly (readonly [RegExp, string])[] = [
+  [/^string/, t`a text, in quotation marks`],
+  [/^\[\]/, t`a list: each value on a line of its own, behind "- "`],
+  [/^u?int|^float/, t`a number, without quotation marks and unit`],
+  [/^bool/, t`true or false, without quotation marks`],
+];
+
+const OF_TLS = /^(?<peer>peer-)?(?<key>cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls)$/;
+/** What follows from ignored files. */
+const EFFECT = /KeyFile and CertFile are not presented|TLS key\/cert \(--cert-file, --key-file\) must be provided/;
+
+function correct(name: string): string | undefined {
+  const [section = '', key] = name.split('.');
+  const { peer, key: plain } = OF_TLS.exec(key ?? section)?.groups ?? {};
+  if (plain !== undefined && key !== undefined && peer !== undefined)
+    return t`Under ${section} write ${plain} in the place of ${key}.`;
+  if (plain !== undefined && key === undefined)
+    return peer === undefined
+      ? t`Move ${name} under client-transport-security.`
+      : t`Move ${name} under peer-transport-security, and write ${plain} there.`;
+  const hyphens = section.replaceAll('_', '-').toLowerCase();
+  if (key !== undefined || hyphens === section || !isConfigKey([hyphens], undefined)) return undefined;
+  return t`Write ${hyphens} in the place of ${name}.`;
+}
+
+/** Keys of etcd's configuration file that have the name of a flag: those of TLS stand in two sections, without a prefix. */
+const detectMisplacedKey: Check = ({ members, lines }) =>
+  members.flatMap(({ name, unknownSettings, configFile }): Observation | [] => {
+    const keys = unknownSettings.filter(({ name: key }) => !/^(?:ETCD_|-)/.test(key));
+    const instructions = unique(keys.flatMap((each) => correct(each.name) ?? []));
+    if (
+      instructions.length === 0 ||
+      keys.every(({ from }) => !/\.ya?ml(?::\d+)?$/.test(from) && configFile === undefined)
+    )
+      return [];
+    const effects = lines.filter(({ raw }) => EFFECT.test(raw));
+    return {
+      title: t`etcd ignores keys in its configuration file, because they have the names of flags`,
+      // The keys themselves are evidence of the rule for unknown ones.
+      text: effects.map(quoteLine),
+      certainty: effects.some(({ isOwn }) => isOwn) ? 'proved' : 'likely',
+      hosts: [name],
+      ...(effects.length > 0 && { lines: effects }),
+      instructions,
+    };
+  });
+
+const detectUnknownKey = checkUnknownSettings(
+  (member, name, from) => !/^(?:ETCD_|-)/.test(name) && isYaml(member, from),
+  (named) => t`the key ${named} is not a key of etcd’s configuration file, so etcd silently ignores it`,
+);
+
+const detectUnreadableConfigFile = forEachMember(({ name, configFile }) =>
+  configFile?.broken === undefined
+    ? undefined
+    : t`${configFile.path} on ${name} (${configFile.from}) cannot be read: ${configFile.broken}.`,
+);
+
+export const configFileInvalid: Cause = {
+  id: 'config-file-invalid',
+  family: 'setting',
+  title: t`The configuration file cannot be read as YAML, or a key in it is wrong`,
+  explanation: t`A tab, a wrong indentation or a missing space after a colon makes the whole file unreadable. A key that is misspelt or at the wrong level is ignored without a word: certificates belong under client-transport-security and peer-transport-security, and the keys are written with hyphens.`,
+  patterns: [
+    {
+      match:
+        /cannot unmarshal \w+ into Go struct field configYAML\.(?<key>[\w.-]{1,80}) of type (?<type>[\w.[\]]{1,40})/,
+      certainty: 'proved',
+      title: t`The value of {key} in the configuration file has the wrong type`,
+      values: ({ groups }) => ({
+        key: groups?.key ?? '',
+        form: AS_TYPE.find(([type]) => type.test(groups?.type ?? ''))?.[1] ?? groups?.type ?? '',
+      }),
+      instructions: t`Write the value of {key} as {form}.`,
+    },
+    {
+      match: anyCaseOf([
+        'error converting YAML to JSON',
+        /error unmarshall?ing JSON/,
+        /yaml: (?:line \d+|unmarshal errors|control characters|invalid|mapping)/,
+        'did not find expected',
+        'json: cannot unmarshal',
+        'json: unknown field',
+        'unknown field "',
+        'found character that cannot start any token',
+        /error loading (?:server )?config(?:uration)? file/,
+      ]),
+      certainty: 'proved',
+      when: ({ raw }) => !/failed to unmarshal (?:cluster )?response|discovery/.test(raw) && !OF_KUBERNETES.test(raw),
+    },
+  ],
+  checks: [detectMisplacedKey, detectUnknownKey, detectUnreadableConfigFile],
+  ruledOutBy: [etcdIsRunning],
+  // etcd ignores an unknown key, so the intended setting is missing.
+  leadsTo: [...DOWN, 'key-pair-incomplete', 'wrong-ca'],
+  instructions: t`Compare the file with etcd.conf.yml.sample of this release: names, hyphens, indentation with spaces.`,
+  commands: ['etcd --config-file FILE'],
+  fixedBy: 'replay',
+};

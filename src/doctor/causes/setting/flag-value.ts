@@ -1,0 +1,308 @@
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { toFlagOfVariable } from '../../../etcd/setting.ts';
+import { anyOf } from '../../any-of.ts';
+import { etcdIsRunning } from '../../checks/contradictions.ts';
+import { citeLine, forEachMember } from '../../checks/helpers.ts';
+import { checkSettings } from '../../checks/settings.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine, MemberEvidence } from '../../evidence.ts';
+import { namesSystemError } from '../../log/system-errors.ts';
+import { findSetting, formatSetting, isSettingGiven, splitList } from '../../queries.ts';
+import { getTlsRange, TLS_VERSIONS } from '../protocol/shared.ts';
+import { SETTING_REMEDIES } from '../remedies.ts';
+import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+
+const CIPHER_SUITES = t`etcd on HOST does not accept --cipher-suites or the TLS versions: it takes Go’s names of suites of TLS 1.2, one of them with AES_128_GCM_SHA256, and none with TLS 1.3 alone.`;
+
+/** A file that is missing or closed is a cause of its own, and the setting that names it is right. */
+const hasNoFileError = ({ raw }: LogLine): boolean =>
+  !namesSystemError(raw) && !/no such file|cannot find the/i.test(raw);
+
+const INVALID =
+  /invalid (?:boolean )?value "(?<value>[^"]{0,400})" for (?:(?:flag )?-{1,2}(?<flag>[\w-]{1,80})|(?<variable>ETCD_[A-Z0-9_]{2,80}))/;
+const TIMEOUTS =
+  /election-timeout\[\S{1,20}\] should be at least as 5 times as -?-?heartbeat-interval\[(?<beat>\d{1,9})ms\]/;
+const WITHOUT_ADVERTISED = /-advertise-client-urls is required when -?-?listen-client-urls is set/;
+
+interface Refusal extends Pick<Observation, 'title' | 'values'> {
+  step: string;
+  sentence?: string;
+}
+
+const WORDS: readonly [flag: RegExp, value: RegExp, text: string][] = [
+  [/^initial-cluster-state$/, /^(?:new|existing)$/, t`new or existing`],
+  [
+    /(?:^|-)(?:client-cert-auth|auto-tls)$|^force-new-cluster$|^strict-reconfig-check$/,
+    /^(?:1|t|T|true|TRUE|True|0|f|F|false|FALSE|False)$/,
+    t`true or false`,
+  ],
+  [
+    /^(?:heartbeat-interval|election-timeout|snapshot-count|max-snapshots|max-wals)$/,
+    /^\d{1,18}$/,
+    t`a whole number (milliseconds without a unit)`,
+  ],
+  [/^quota-backend-bytes$/, /^-?\d{1,18}$/, t`a number of bytes without a unit`],
+  // 3.5 and later have only zap, and say so by themselves.
+  [/^logger$/, /^(?:zap|capnslog)$/, 'zap'],
+  [/^auto-compaction-mode$/, /^(?:periodic|revision)$/, t`periodic or revision`],
+  [/^discovery-fallback$/, /^(?:exit|proxy)$/, t`exit or proxy`],
+  [/^proxy$/, /^(?:off|readonly|on)$/, t`off, readonly or on`],
+  [/^log-level$/, /^(?:debug|info|warn|error|panic|fatal)$/i, t`debug, info, warn, error, panic or fatal`],
+];
+
+/** The form that a value must have; undefined for settings that are not in the table. */
+const describeForm = (flag: string): string | undefined => WORDS.find(([flags]) => flags.test(flag))?.[2];
+
+function explain({ raw, host }: LogLine): Refusal | undefined {
+  const beat = TIMEOUTS.exec(raw)?.groups?.beat;
+  if (beat !== undefined)
+    return {
+      title: t`The election timeout is too short for the heartbeat interval`,
+      step: t`Set --election-timeout to at least ${5 * Number(beat)} (milliseconds) on all members, or lower --heartbeat-interval.`,
+    };
+  if (WITHOUT_ADVERTISED.test(raw))
+    return {
+      title: t`--advertise-client-urls is missing`,
+      step: t`Add --advertise-client-urls (or ETCD_ADVERTISE_CLIENT_URLS) with the URL at which clients reach this host. etcd demands it beside --listen-client-urls, also where both are the same.`,
+    };
+  const { value = '', flag, variable = '' } = INVALID.exec(raw)?.groups ?? {};
+  // Images and scripts keep the release in this variable, and etcd takes it for its flag --version.
+  if (variable === 'ETCD_VERSION')
+    return {
+      title: t`etcd takes the variable ETCD_VERSION for its flag --version`,
+      step: t`Give that variable another name, or unset it for etcd: "env -u ETCD_VERSION etcd …".`,
+    };
+  const name = flag ?? toFlagOfVariable(variable);
+  const form = describeForm(name);
+  if (form === undefined) return undefined;
+  return {
+    title: t`--{flag} does not accept the value {value}`,
+    values: { flag: name, value: `"${value}"` },
+    sentence: t`etcd on ${host ?? t`the member that printed this`} does not accept the value "${value}" for ${flag ?? variable.replace('ETCD_', '')}.`,
+    step: t`Write ${form} for --${name}.`,
+  };
+}
+
+const detectRefusedValue: Check = ({ lines }) =>
+  lines.flatMap((line): Observation | [] => {
+    const { step, sentence, ...refusal } = line.program === 'etcdctl' ? {} : (explain(line) ?? {});
+    if (step === undefined) return [];
+    return {
+      ...citeLine(line),
+      ...refusal,
+      text: [...(sentence === undefined ? [] : [sentence]), quoteLine(line)],
+      certainty: line.isOwn ? 'proved' : 'likely',
+      instructions: step,
+      commands: [({ settings }) => settings],
+    };
+  });
+
+const detectConflictingAllowedNames = checkSettings((member) =>
+  ['client', 'peer'].flatMap((side) => {
+    const both = ['cn', 'hostname'].flatMap((kind) => findSetting(member, `${side}-cert-allowed-${kind}`) ?? []);
+    if (both.length !== 2 || !both.every(({ value }) => value !== '')) return [];
+    return t`${formatList(both.map(formatSetting))} exclude each other`;
+  }),
+);
+
+/** embed.Config.Validate: -advertise-client-urls is required where -listen-client-urls is set. */
+const detectMissingAdvertiseUrls = checkSettings((member) => {
+  const listen = findSetting(member, 'listen-client-urls');
+  const { kind = 'default' } = findSetting(member, 'advertise-client-urls') ?? {};
+  if (
+    listen === undefined ||
+    listen.kind === 'default' ||
+    kind !== 'default' ||
+    isSettingGiven(member, 'advertise-client-urls')
+  )
+    return [];
+  return [t`${formatSetting(listen)}, but --advertise-client-urls is not set`];
+});
+
+const MOST_ELECTION_MS = 50_000;
+
+/** Undefined if one of them is no number. */
+function findTiming(member: MemberEvidence) {
+  const heartbeat = findSetting(member, 'heartbeat-interval');
+  const election = findSetting(member, 'election-timeout');
+  return [heartbeat, election].every((setting) => /^\d{1,9}$/.test(setting?.value ?? '')) && heartbeat && election
+    ? { heartbeat, election, heartbeatMs: Number(heartbeat.value), electionMs: Number(election.value) }
+    : undefined;
+}
+
+const detectElectionTimeout = forEachMember((member, { members }) => {
+  const own = findTiming(member);
+  if (own === undefined) return undefined;
+  const { heartbeat, election, heartbeatMs, electionMs } = own;
+  if (5 * heartbeatMs > electionMs || electionMs > MOST_ELECTION_MS)
+    return t`${member.name}: ${formatSetting(heartbeat)} and ${formatSetting(election)}.`;
+  // Below the leader's heartbeat interval a member starts elections again and again.
+  const slower = members.find((other) => (findTiming(other)?.heartbeatMs ?? 0) >= electionMs);
+  const theirs = slower && findTiming(slower);
+  if (theirs === undefined) return undefined;
+  return t`${member.name} has ${formatSetting(election)}, and ${slower?.name} ${formatSetting(theirs.heartbeat)}, so ${member.name} starts an election between two heartbeats.`;
+});
+
+const detectInvalidFlagValue = checkSettings(({ settings }) =>
+  settings.flatMap((setting) => {
+    const { flag, value } = setting;
+    const wrong = WORDS.find(([flags, values]) => flags.test(flag) && value !== '' && !values.test(value));
+    return wrong === undefined ? [] : t`${formatSetting(setting)}, but the value must be ${wrong[2]}`;
+  }),
+);
+
+/** golang.org/x/net/http2 (ConfigureServer) requires one of these if suites are set and TLS 1.2 is enabled. */
+const NEEDED = /^TLS_ECDHE_(?:RSA|ECDSA)_WITH_AES_128_GCM_SHA256$/;
+
+const detectInvalidCipherSuites = forEachMember((member) => {
+  const setting = findSetting(member, 'cipher-suites');
+  const suites = splitList(setting?.value ?? '');
+  const { min, max, from, to } = getTlsRange(member);
+  const wrong =
+    suites.length > 0 && min === 'TLS1.3'
+      ? t`cipher suites cannot be set if only TLS 1.3 is enabled`
+      : suites.length > 0 && !suites.some((name) => NEEDED.test(name))
+        ? t`HTTP/2 also requires TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256`
+        : from > to
+          ? t`--tls-min-version=${min} is above --tls-max-version=${max}`
+          : [min, max].some((version) => version !== '' && !TLS_VERSIONS.includes(version))
+            ? t`the version must be TLS1.2 or TLS1.3`
+            : undefined;
+  const shown = suites.length > 0 && setting ? formatSetting(setting) : `tls-min-version=${min} tls-max-version=${max}`;
+  return wrong === undefined ? undefined : t`${member.name} has ${shown}: ${wrong}.`;
+});
+
+export const flagValue: Cause = {
+  id: 'flag-value',
+  family: 'setting',
+  title: t`etcd does not accept the value of a setting, or one that belongs to it is missing`,
+  explanation: t`The value has the wrong form or is out of range: a number with a unit, a word that is not among the choices, a list where only one value is allowed. Or two settings do not fit: --listen-client-urls needs --advertise-client-urls, and --election-timeout must be at least five times --heartbeat-interval, with the same values on all members.`,
+  patterns: [
+    {
+      match: /invalid (?:boolean )?value (?<value>"[^"]{0,400}") for (?:flag )?(?:ETCD_|-{1,2})(?<flag>[\w-]{1,80})/,
+      on: 'text',
+      certainty: 'proved',
+      summary: t`etcd on HOST does not accept the value $1 for $2.`,
+    },
+    {
+      match: /this etcd process must advertise accessible url/,
+      on: 'text',
+      certainty: 'proved',
+      summary: t`On HOST --advertise-client-urls is missing: the URL at which clients reach etcd.`,
+    },
+    {
+      match:
+        /unexpected TLS cipher suite|http2: TLSConfig\.CipherSuites|cipher suites cannot be configured when only TLS1\.3|unexpected TLS version|min version \(\S{1,20}\) is greater than max version|TLSInfo\.CipherSuites is already specified/,
+      on: 'text',
+      certainty: 'proved',
+      summary: CIPHER_SUITES,
+    },
+    {
+      // etcd up to 3.3 does not log the reason: its server refuses the suites and closes the listener, which stops etcd.
+      match: /^accept tcp \S{1,120}: use of closed network connection$/,
+      on: 'message',
+      program: ['etcd'],
+      when: ({ level }) => level === 'fatal',
+      summary: CIPHER_SUITES,
+    },
+    {
+      match:
+        /problem loading JWT options|unknown (?:JWT options|token type|token specific option)|invalid token (?:specific )?option|failed to (?:read|parse) (?:public|private) key .{0,200}jwt|failed to create token provider/,
+      on: 'text',
+      summary: t`etcd on HOST cannot use --auth-token: "simple", or jwt,pub-key=…,priv-key=…,sign-method=RS256 with readable keys.`,
+      when: hasNoFileError,
+    },
+    {
+      match: /failed to get (?:peer|client) self-signed certs|could not get certs/,
+      on: 'text',
+      summary: t`etcd on HOST cannot create the certificates for --auto-tls in its data directory. Give it certificates from a CA instead.`,
+      when: hasNoFileError,
+    },
+    {
+      match:
+        /(?:error verifying|failed to verify) flags(?:,|:| \S{1,20}:) (?!invalid value|error unmarshal|'[^']{1,200}' is not a valid flag)(?<why>.{1,400}?)\.?(?: See |$)/,
+      on: 'text',
+      summary: t`etcd on HOST does not accept its settings: $1.`,
+    },
+    {
+      match:
+        /(-{0,2}election-timeout\[\S{1,20}\] (?:should be at least|is too long)[^.]{0,80}|--?(?:election-timeout|heartbeat-interval) must be[^.]{0,80}|Allowed(?:CN|Hostname)s? and Allowed(?:CN|Hostname)s? are mutually exclusive)/,
+      on: 'text',
+      certainty: 'proved',
+      summary: t`etcd on HOST does not accept its settings: $1.`,
+    },
+    {
+      match: /cannot set --(?<old>[\w-]+) and --[\w-]+ at the same time, please use --(?<kept>[\w-]+) only/,
+      on: 'text',
+      certainty: 'proved',
+      title: t`One setting is given under its old and its new name`,
+      instructions: t`Take --{old} out, and keep --{kept}: both are the same setting.`,
+      commands: [({ settings }) => settings],
+    },
+    {
+      match: /cannot specify both flags: --(?<old>[\w-]+)=\S+ and --(?<kept>\S+) at the same time/,
+      on: 'text',
+      certainty: 'proved',
+      title: t`One setting is given under its old and its new name`,
+      instructions: t`Take --{old} out, and keep --{kept}: both are the same setting.`,
+      commands: [({ settings }) => settings],
+    },
+    {
+      match: anyOf([
+        'unexpected clusterState',
+        'unknown auto-compaction-mode',
+        'error parsing CompactionRetention',
+        'unknown logger option',
+        'unsupported compaction mode',
+        'selfSignedCertValidity is invalid',
+        /(?:improperly formatted|invalid) log rotation config/,
+        '--log-outputs requires',
+        'multi logoutput',
+        "override 'default' value with something else",
+        'quota exceeds the maximum value',
+        'must be >0 (set to',
+        /invalid (?:resolver-|proxy address|advertise-client-url)/,
+        'mutually exclusive',
+        'requires experimental-',
+        'multiple discovery or bootstrap flags',
+        'initial cluster unset and no discovery URL',
+        /tracing (?:sampling|config)/,
+        'unknown key "',
+        /max-(?:wals|snapshots)/,
+        /strconv\.Parse\w{2,6}: parsing(?!.{0,200}expecting ID)/,
+        /cannot bind both --(?:client-listen|listen-client)-urls/,
+        /unknown log (?:format|level)/,
+        /unknown log-output|'--log-output=.{1,80} are incompatible|--logger=capnslog supports only 1 value/,
+        /unexpected error setting up (?:cors|clusterStateFlag|discovery-fallback|proxyFlag)/,
+        'Set only one of flags',
+        /fail to unmarshal log rotation/,
+        "can't find journal",
+        /(?:either|both) '--log-outputs?/,
+        /--discovery-endpoints must/,
+        /both (?:--[\w-]+ and --[\w-]+ (?:flags are set|must be set)|v2 discovery settings)/,
+        /enabling feature gate \w+ requires/,
+        'invalid peer-transport-security',
+        /auto-compaction-mode(?: is undefined|$)/,
+        /tls-(?:min|max)-version is invalid/,
+        /(?:address|port) reuse is not supported/,
+      ]),
+      on: 'text',
+    },
+  ],
+  checks: [
+    detectRefusedValue,
+    detectInvalidFlagValue,
+    detectMissingAdvertiseUrls,
+    detectElectionTimeout,
+    detectConflictingAllowedNames,
+    detectInvalidCipherSuites,
+  ],
+  ruledOutBy: [etcdIsRunning],
+  leadsTo: DOWN,
+  instructions: t`Correct that setting, then start etcd.`,
+  commands: [({ settings }) => settings, 'etcd --help'],
+  fixedBy: 'replay',
+  unitDirectives: /^ExecStart$/,
+  remedies: { ...SETTING_REMEDIES, profile: { instructions: ['…', t`In the profile it is under etcd.extraArgs.`] } },
+};

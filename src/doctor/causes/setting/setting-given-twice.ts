@@ -1,0 +1,50 @@
+import { t } from '../../../base/language.ts';
+import { toVariableName } from '../../../etcd/setting.ts';
+import { compareVersions } from '../../../etcd/versions.ts';
+import { etcdIsRunning } from '../../checks/contradictions.ts';
+import { checkSettings, getEtcdVersion } from '../../checks/settings.ts';
+import { formatSetting } from '../../queries.ts';
+import { SETTING_REMEDIES } from '../remedies.ts';
+import { type Cause, DOWN } from '../types.ts';
+
+/** etcd stops since 3.4 (pkg/flags, verifyEnv). The same flag twice on the command line is allowed. */
+const detectSettingGivenTwice = checkSettings((member) => {
+  // A running process cannot have both, so its files have changed since its start.
+  if (member.process !== undefined && member.notRunning === undefined) return [];
+  if (compareVersions(getEtcdVersion(member) ?? '3.4.0', '3.4.0') < 0) return [];
+  return member.settings.flatMap((setting) => {
+    const variable = setting.hidden?.find(({ kind }) => kind === 'environment');
+    const name = toVariableName(setting.flag);
+    if (setting.kind !== 'flag' || variable === undefined) return [];
+    return {
+      text: t`the flag --${formatSetting(setting)} and the variable ${name}=${variable.value} (${variable.from}) are both set`,
+      values: { name },
+    };
+  });
+});
+
+export const settingGivenTwice: Cause = {
+  id: 'setting-given-twice',
+  family: 'setting',
+  title: t`The same setting is given both as a variable and as a flag`,
+  explanation: t`etcd and etcdctl refuse to start when ETCD_… (or ETCDCTL_…) and the flag of the same name are both set, even to the same value. etcd also reads the variables of its service’s EnvironmentFile.`,
+  patterns: [
+    {
+      match: /conflicting environment variable(?: "(?<name>\w{1,80})")? is shadowed by corresponding command-line flag/,
+      on: 'text',
+      certainty: 'proved',
+      values: ({ groups }, line) => ({ name: groups?.name ?? line.fields['environment-variable'] ?? '' }),
+    },
+  ],
+  checks: [detectSettingGivenTwice],
+  ruledOutBy: [etcdIsRunning],
+  leadsTo: DOWN,
+  instructions: [
+    t`Unset the variable {name}, or take the flag out.`,
+    t`etcdctl 3.6.0 reports this at "endpoint health" without any flag: that is its own fault, which 3.6.1 does not have.`,
+  ],
+  commands: ['env | grep ^ETCD', ({ select }) => select('Environment', 'EnvironmentFiles')],
+  fixedBy: 'replay',
+  unitDirectives: /^(?:ExecStart|EnvironmentFile)$/,
+  remedies: SETTING_REMEDIES,
+};

@@ -1,0 +1,200 @@
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import type { EffectiveSetting } from '../../../etcd/effective-settings.ts';
+import { compareVersions } from '../../../etcd/versions.ts';
+import { hasAutoTls } from '../../checks/handshakes.ts';
+import { forEachDial, forEachMember, inPastedText } from '../../checks/helpers.ts';
+import { findRunningRelease } from '../../checks/releases.ts';
+import { detectOutdatedCa, detectTlsInterception } from '../../checks/trust.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine } from '../../evidence.ts';
+import { formatFile, formatTime, getSettingUrls, isLoopback, parseUrl } from '../../queries.ts';
+import { type Cause, type Check, ifContainer, type Remedy } from '../types.ts';
+import { affectsPorts, isFailedDial, listFailingPorts } from './shared.ts';
+
+/** Error of the process start time (kernel ticks) and of file times (whole seconds). Milliseconds. */
+const CLOCK_MS = 2000;
+
+/** etcd reads flags, variables and its configuration file only at its start. */
+const detectOutdatedSettings = forEachMember((member, evidence) => {
+  const { name, process, configFile, settings } = member;
+  const trouble = listFailingPorts(evidence, member);
+  if (process === undefined || trouble.size === 0) return undefined;
+  const changed = settings.flatMap(({ flag, value, onDisk }) =>
+    onDisk === undefined || !affectsPorts(flag, trouble)
+      ? []
+      : t`etcd on ${name} runs with ${flag}=${value || '""'}; ${onDisk.from} has ${onDisk.value || '""'}, which takes effect after a restart.`,
+  );
+  const { modifiedAt = 0, path } = configFile ?? {};
+  const { startedAt = Number.POSITIVE_INFINITY } = process;
+  if (changed.length > 0 || modifiedAt <= startedAt + CLOCK_MS) return changed;
+  return {
+    certainty: 'likely',
+    text: t`${path} on ${name} was changed at ${formatTime(modifiedAt)}, but etcd has been running since ${formatTime(startedAt)} and has not read the change.`,
+  };
+});
+
+/**
+ * etcd reads its pair on each handshake (transport.TLSInfo, GetCertificate). If another certificate is sent, a container still has
+ * the old file mounted, or another server answers at that address, which no restart changes.
+ */
+const detectOtherCertificate = forEachDial((dial, evidence) => {
+  const member = evidence.members.find(({ name }) => name === dial.to);
+  if (!isFailedDial(dial) || member?.process === undefined || hasAutoTls(member, dial.port)) return undefined;
+  const [certificate, key, otherPort] =
+    dial.port === 'client'
+      ? (['server-cert', 'server-key', 'listen-peer-urls'] as const)
+      : (['peer-cert', 'peer-key', 'listen-client-urls'] as const);
+  const file = member.files[certificate];
+  const [own, sent] = [file?.certificates[0], dial.chain[0]];
+  if (file === undefined || own === undefined || sent === undefined || own.fingerprint === sent.fingerprint)
+    return undefined;
+  // The member's other port rightly has another certificate.
+  if (getSettingUrls(member, otherPort).some(({ port }) => port === parseUrl(dial.url)?.port)) return undefined;
+  // etcd never sends a certificate that does not match its key.
+  if ((member.files[key]?.key?.publicKey ?? own.publicKey) !== own.publicKey) return undefined;
+  // A certificate of a proxy is another cause.
+  if (detectTlsInterception(evidence).some(({ values }) => values?.target === dial.url)) return undefined;
+  const isMounted = file.inside?.mounted === true;
+  return {
+    ...(!isMounted && { certainty: 'likely', isManual: true }),
+    text: t`${dial.url} sends the certificate ${sent.serial} of "${sent.subject}", valid until ${formatTime(sent.notAfter)}; ${formatFile(file, dial.to)} holds ${own.serial} of "${own.subject}", valid until ${formatTime(own.notAfter)}.`,
+    values: { target: dial.url, file: file.path },
+  };
+});
+
+/** How etcd says at its start that it uses its default. */
+const DEFAULTS: Readonly<Record<string, RegExp>> = {
+  'data-dir': /no data-dir provided, using default|'data-dir' was empty; using default/,
+  name: /\bname = default$|"name":"default"/,
+  'listen-client-urls':
+    /listening for client requests on (?:http:\/\/)?(?:localhost|127\.0\.0\.1):2379|"listen-client-urls":\["http:\/\/localhost:2379"\]/,
+  'listen-peer-urls': /listening for peers on http:\/\/localhost:2380|"listen-peer-urls":\["http:\/\/localhost:2380"\]/,
+};
+
+const isLocalUrl = (url: string): boolean => isLoopback(parseUrl(url)?.host ?? '');
+/** Whether the value is another one than etcd’s default. */
+const isOwnValue = ({ flag, value }: EffectiveSetting): boolean =>
+  value !== '' && (flag.endsWith('-urls') ? !value.split(',').some(isLocalUrl) : value !== 'default');
+
+const CONFIG_VARIABLE =
+  /environment variable ETCD_CONFIG_FILE=(?<file>[^\s"'*]+)|\bETCD_CONFIG_FILE\b["']?\s*[=:]\s*["']?(?<set>\/[^\s"'*]+)/;
+const READS_FILE = /Loading server configuration|\betcd (?:--?\S+ )*--?config-file[= ]\S/;
+
+/** etcd 3.4 was the first to read the file that the variable names. */
+function findIgnoredFile(
+  lines: readonly LogLine[],
+  release: string | undefined,
+): { line: LogLine; file: string } | undefined {
+  if (release === undefined || compareVersions(release, '3.4.0') >= 0) return undefined;
+  if (lines.some(({ raw, isProse }) => isProse !== true && READS_FILE.test(raw))) return undefined;
+  return lines.flatMap((line) => {
+    const { file, set } = CONFIG_VARIABLE.exec(line.raw)?.groups ?? {};
+    const named = file ?? set;
+    return named === undefined ? [] : { line, file: named };
+  })[0];
+}
+
+const STEPS: Readonly<Record<'environment' | 'config-file' | 'flag', Remedy>> = {
+  environment: {
+    instructions: [
+      t`Have the service read that file: in a systemd unit, add EnvironmentFile= with its path under [Service].`,
+      ifContainer(t`For a container, use --env-file, or env_file in a Compose file.`),
+      t`Then have systemd read the unit, and start etcd again. Its first lines name what it uses.`,
+    ],
+    commands: [
+      ({ select }) => select('EnvironmentFiles', 'Environment'),
+      ({ reload }) => reload,
+      ({ restart }) => restart,
+    ],
+  },
+  'config-file': {
+    instructions: t`etcd reads no configuration file by itself: start it with --config-file and the path of yours. It then ignores all other flags and variables.`,
+    commands: [({ settings }) => settings, ({ reload }) => reload, ({ restart }) => restart],
+  },
+  flag: { instructions: '…' },
+};
+
+/** Settings that a text shows, and that etcd does not use, as its own log says. */
+const detectUnreadSettings: Check = inPastedText((evidence) => {
+  const { lines, members } = evidence;
+  const effects = lines.filter(({ raw }) => Object.values(DEFAULTS).some((pattern) => pattern.test(raw)));
+  const release = findRunningRelease(evidence);
+  const ignored = findIgnoredFile(lines, release);
+  if (ignored !== undefined)
+    return {
+      title: t`etcd ${release ?? ''} does not read the file that ETCD_CONFIG_FILE names`,
+      text: [quoteLine(ignored.line), ...effects.slice(0, 1).map(quoteLine)],
+      values: { file: ignored.file },
+      lines: [ignored.line, ...effects],
+      instructions: t`Before 3.4 etcd accepts this variable and ignores the file, so all of its settings are missing. Start it with the flag --config-file={file}, or use etcd 3.4 or later.`,
+      commands: [({ settings }) => settings, ({ restart }) => restart],
+    };
+  const [member, ...others] = members.filter(({ settings }) => settings.length > 0);
+  if (member === undefined || others.length > 0) return [];
+  const unread = member.settings.filter(
+    (each) => isOwnValue(each) && effects.some(({ raw }) => DEFAULTS[each.flag]?.test(raw)),
+  );
+  const kind = unread[0]?.kind;
+  if (kind === undefined || kind === 'default') return [];
+  return {
+    title: t`etcd does not use the settings that the text shows, but its defaults`,
+    text: [
+      t`The settings have ${formatList(unread.map(({ flag, value }) => `${flag}=${value}`))}, and etcd says that it uses its defaults.`,
+      ...effects.slice(0, 2).map(quoteLine),
+    ],
+    hosts: [member.name],
+    lines: effects,
+    ...STEPS[kind],
+  };
+});
+
+const OLD_ADDRESS = /\betcd\b(?!ctl).*\s--?addr[= ]["']?(?<address>[^\s"']+)/;
+const LISTENS = /\s--?(?:listen-client-urls|bind-addr)[= ]/;
+const IS_SECOND = /\betcd:v?2\.|\betcd[- ]v?2\.\d|listening for client requests on http:\/\/localhost/;
+const REFUSED = /refused|not reachable|501:|cannot sync|unavailable|failed to connect|Empty reply/i;
+
+/** In etcd 0.4 --addr was also the address to listen on. Since 2.0 it is only announced. */
+const detectOldAddress: Check = inPastedText(({ lines }) => {
+  const typed = lines.filter(({ raw }) => OLD_ADDRESS.test(raw) && !LISTENS.test(raw) && !/\betcd:v?0\./.test(raw));
+  const refused = lines.filter(({ raw, isOwn }) => isOwn !== true && REFUSED.test(raw));
+  const [command] = typed;
+  if (command === undefined || refused.length === 0) return [];
+  if (!lines.some(({ raw }) => IS_SECOND.test(raw))) return [];
+  return {
+    title: t`etcd listens on localhost alone: since 2.0, --addr only tells others an address`,
+    text: [command, ...refused.slice(0, 1)].map(quoteLine),
+    lines: refused,
+    instructions: t`Leave --addr out, and start etcd with --listen-client-urls=http://0.0.0.0:2379,http://0.0.0.0:4001 and --advertise-client-urls=http://ADDRESS:2379,http://ADDRESS:4001. ADDRESS is what clients reach: of a container, that of its host, with both ports published.`,
+  };
+});
+
+export const settingsNotInForce: Cause = {
+  id: 'settings-not-in-force',
+  family: 'setting',
+  title: t`Settings or files were changed, but the running etcd still uses the old ones`,
+  explanation: t`etcd reads its flags, variables, configuration file and CA files only when it starts; certificates and keys it reads on each connection. After a change of the unit file, systemd has to read that first (daemon-reload). A single file mounted into a container stays the old one when it is replaced outside. If a member sends another certificate than its file holds, another etcd may also answer at that address.`,
+  checks: [detectOutdatedSettings, detectOutdatedCa, detectOtherCertificate, detectUnreadSettings, detectOldAddress],
+  leadsTo: [
+    'tls-to-http-port',
+    'http-to-tls-port',
+    'tls-off-despite-files',
+    'peer-http-https-mix',
+    'listens-elsewhere',
+    'wrong-ca',
+    'server-san-missing',
+    'peer-san-missing',
+    'certificate-expired',
+    'certificate-not-yet-valid',
+    'no-existing-cluster',
+    'data-dir-not-writable',
+  ],
+  instructions: [
+    t`Reload the unit and restart the members one by one, each after the previous one is healthy again.`,
+    ifContainer(
+      t`Recreate a container that has the old file, and mount the folder, not the single file: the next renewal then takes effect by itself.`,
+    ),
+  ],
+  commands: [({ reload }) => reload, ({ restart }) => restart],
+  fixedBy: 'replay',
+};

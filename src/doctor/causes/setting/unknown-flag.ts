@@ -1,0 +1,167 @@
+import { t } from '../../../base/language.ts';
+import { findNearestName } from '../../../base/nearest.ts';
+import { isKnownFlag } from '../../../etcd/known-flags.ts';
+import { LATEST_RELEASES } from '../../../etcd/release-table.ts';
+import { toFlagOfVariable } from '../../../etcd/setting.ts';
+import { findFlagProblem, getMinorVersion } from '../../../etcd/versions.ts';
+import { etcdIsRunning } from '../../checks/contradictions.ts';
+import { citeLine, inPastedText } from '../../checks/helpers.ts';
+import { findRunningRelease, listNamedReleases } from '../../checks/releases.ts';
+import { checkUnknownSettings, isYaml, MEANT_VARIABLES } from '../../checks/settings.ts';
+import { COMMAND_STEPS } from '../../checks/units.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine } from '../../evidence.ts';
+import { SETTING_REMEDIES } from '../remedies.ts';
+import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+
+const ENDED =
+  /exited with code [1-9]|Exited \([1-9]|exit(?:ed)?(?: with)? (?:status|code)[ :=]*[1-9]|code=exited, status=[1-9]|CrashLoopBackOff|Restarting \([1-9]|Back-off restarting/;
+
+/** A flag in pasted settings that the release in the same text does not have, where etcd ends at its start. */
+const detectFlagOfOtherRelease: Check = inPastedText((evidence) => {
+  const { lines, members } = evidence;
+  const release = findRunningRelease(evidence);
+  const ends = lines.filter(({ raw }) => ENDED.test(raw));
+  if (release === undefined || ends.length === 0) return [];
+  return members.flatMap(({ name, settings }) =>
+    settings.flatMap(({ flag, kind }): Observation | [] => {
+      const known = isKnownFlag(flag, release) ? undefined : explainFlag(flag, release);
+      if (kind !== 'flag' || known === undefined) return [];
+      return {
+        title: t`etcd ${release} does not have the flag --{flag}`,
+        text: t`${name} is started with --${flag}, and the text names etcd ${release}.`,
+        hosts: [name],
+        values: { flag },
+        lines: ends,
+        instructions: known,
+        commands: [({ log }) => log(20), ({ settings: shown }) => shown],
+      };
+    }),
+  );
+});
+
+const REFUSED =
+  /(?:flag provided but not defined: |unknown flag: )-{1,2}(?<flag>[a-z][\w-]{2,80})|["']-{1,2}(?<quoted>[a-z][\w-]{2,80})(?:=[^"']{0,200})?["'] is not a valid flag/;
+
+/** Flags of etcd 0.4, which 3.0 removed. */
+const OF_OLD: Readonly<Record<string, string>> = {
+  addr: 'advertise-client-urls',
+  'bind-addr': 'listen-client-urls',
+  'peer-addr': 'initial-advertise-peer-urls',
+  'peer-bind-addr': 'listen-peer-urls',
+  peers: 'initial-cluster',
+  'peers-file': 'initial-cluster',
+};
+
+/** Where a flag went that has no successor of its own. */
+const INSTEAD: Readonly<Record<string, string>> = {
+  'enable-v2': t`The old API (v2) is gone: leave the flag out once no client uses it any more.`,
+  proxy: t`Start "etcd gateway" or "etcd grpc-proxy" in its place.`,
+  'ca-file': t`Use --trusted-ca-file with --client-cert-auth.`,
+  'peer-ca-file': t`Use --peer-trusted-ca-file with --peer-client-cert-auth.`,
+};
+
+function explainFlag(flag: string, release: string | undefined): string | undefined {
+  const successor = OF_OLD[flag];
+  if (successor !== undefined) return t`etcd 3.0 removed --${flag}. Use --${successor}, whose values are whole URLs.`;
+  const having = LATEST_RELEASES.filter((each) => isKnownFlag(flag, each)).map(getMinorVersion);
+  const [first, last = first] = [having[0], having.at(-1)];
+  if (first === undefined || last === undefined) {
+    const nearest = findNearestName(flag, MEANT_VARIABLES.map(toFlagOfVariable));
+    return nearest && t`No release of etcd has --${flag}. Write --${nearest}, if that was meant.`;
+  }
+  if (having.length === LATEST_RELEASES.length)
+    return t`Every release since 2.0 has --${flag}. So another program starts here, or a much older etcd: see where it is, and which one.`;
+  const lacking = LATEST_RELEASES.filter((each) => !isKnownFlag(flag, each));
+  const without = release !== undefined && !isKnownFlag(flag, release) ? release : lacking.at(-1);
+  const problem = without === undefined ? undefined : findFlagProblem(flag, without);
+  if (INSTEAD[flag] === undefined && problem?.includes(flag) === false) return `--${flag}: ${problem}.`;
+  const where = first === last ? t`Only etcd ${first} has --${flag}.` : t`etcd ${first} to ${last} have --${flag}.`;
+  return `${where} ${INSTEAD[flag] ?? t`Leave it out, or run one of these releases.`}`;
+}
+
+const OF_TOOL = /\betcd(?:ctl|utl)\b/;
+const isOfServer = ({ program, raw }: LogLine): boolean => program !== 'etcdctl' && !OF_TOOL.test(raw);
+
+/** The answer of etcdctl does not say whose it is; the command above does. */
+const isGivenToTool = (flag: string, lines: readonly LogLine[]): boolean =>
+  lines.some(({ raw }) => OF_TOOL.test(raw) && raw.includes(`-${flag}`));
+
+/** A flag that etcd refuses although it exists: in another release, or under a name that is almost the same. */
+const detectRefusedFlag: Check = ({ lines }) =>
+  lines.flatMap((line): Observation | [] => {
+    const { flag, quoted } = (isOfServer(line) ? REFUSED.exec(line.raw)?.groups : undefined) ?? {};
+    const name = flag ?? quoted;
+    const known = name === undefined ? undefined : explainFlag(name, listNamedReleases(lines).at(-1));
+    if (name === undefined || known === undefined || isGivenToTool(name, lines)) return [];
+    return {
+      ...citeLine(line),
+      title: t`This etcd does not have the flag --{flag}`,
+      text: [t`The etcd on ${line.host ?? t`the member that printed this`} has no flag ${name}.`, quoteLine(line)],
+      certainty: line.isOwn ? 'proved' : 'likely',
+      values: { flag: name },
+      instructions: known,
+      commands: ['type -a etcd', 'etcd --version', ({ settings }) => settings],
+    };
+  });
+
+/** etcd stops with exit code 2. A running one was started with other flags. */
+const detectUnknownFlag = checkUnknownSettings(
+  (member, name, from) =>
+    name.startsWith('-') && !isYaml(member, from) && (member.process === undefined || member.notRunning !== undefined),
+  (named) => t`the flag ${named} does not exist in this etcd`,
+);
+
+export const unknownFlag: Cause = {
+  id: 'unknown-flag',
+  family: 'setting',
+  title: t`This etcd does not support a flag that it was started with`,
+  explanation: t`The flag is misspelt, or this release does not have it. Settings written for 3.4 can keep a 3.5 from starting (--debug, --log-package-levels, --logger=capnslog), and those for 3.5 a 3.6 (--enable-v2, --proxy, --experimental-…).`,
+  patterns: [
+    {
+      match: /'[A-Z]\w+=[^']{0,200}' is not a valid flag/,
+      certainty: 'proved',
+      instructions: COMMAND_STEPS['one backslash too many'],
+      commands: [({ settings }) => settings],
+    },
+    {
+      match: /'\\+' is not a valid flag|ExecStart=\S*etcd \\+ \(code=/,
+      certainty: 'proved',
+      instructions: COMMAND_STEPS['two backslashes'],
+      commands: [({ settings }) => settings],
+    },
+    {
+      match: /(?<!Incorrect Usage: )flag provided but not defined: -+(?<flag>[\w-]{1,80})/,
+      certainty: 'proved',
+      summary: t`The etcd on HOST has no flag $1.`,
+      when: ({ program }, { groups }, lines) =>
+        program !== 'etcdctl' &&
+        !isGivenToTool(groups?.flag ?? '', lines) &&
+        !/^(?:cacert|cert|key|endpoints|prefix|w)$/.test(groups?.flag ?? ''),
+    },
+    {
+      match:
+        /['"](?<flag>[^'"]{1,120})['"] is not a valid flag|unknown (?:shorthand )?flag: '?-?-?(?<flag2>[\w-]{1,80})/,
+      certainty: 'proved',
+      when: ({ program, raw }, { groups }) =>
+        program !== 'etcdctl' &&
+        !/^(?:ca-file|cert-file|key-file|endpoint|peers|no-sync|cacert|cert)$/.test(groups?.flag2 ?? '') &&
+        !/etcdctl/.test(raw),
+    },
+    {
+      match:
+        /--logger=capnslog is removed|v2 (?:http )?proxy (?:is|has already been) deprecated|unrecognized feature gate|unknown feature gate|flag is no longer supported/i,
+      on: 'text',
+      certainty: 'proved',
+    },
+  ],
+  checks: [detectUnknownFlag, detectRefusedFlag, detectFlagOfOtherRelease],
+  ruledOutBy: [etcdIsRunning],
+  suggestedBy: { upgraded: 4, downgraded: 3 },
+  leadsTo: DOWN,
+  instructions: t`Remove or correct {flag}; "etcd --help" lists the flags of this version. An unknown word is often the rest of a value that contains a space, or starts with a long dash (–) that a web page or a text editor made of two hyphens.`,
+  commands: ['etcd --version', 'etcd --help 2>&1 | grep -- FLAG', ({ settings }) => settings],
+  fixedBy: 'replay',
+  unitDirectives: /^ExecStart$/,
+  remedies: SETTING_REMEDIES,
+};

@@ -1,0 +1,123 @@
+import { t } from '../../../base/language.ts';
+import { stripBrackets } from '../../../pki/hostname.ts';
+import { normalizeIp } from '../../../pki/ip.ts';
+import { etcdIsRunning, hostHasAddress } from '../../checks/contradictions.ts';
+import { citeLine } from '../../checks/helpers.ts';
+import { forEachUrl, LISTEN_FLAGS } from '../../checks/listeners.ts';
+import type { LogLine } from '../../evidence.ts';
+import { isIpAddress, isLoopback, isWildcardAddress } from '../../queries.ts';
+import { PORT_DENIED } from '../access/shared.ts';
+import { type Cause, type Check, DOWN } from '../types.ts';
+
+const detectForeignListenAddress = forEachUrl(LISTEN_FLAGS, ({ parts, member }) => {
+  const { addresses, process, container } = member;
+  // The addresses of a container network are not known before the container runs.
+  if (parts === undefined || addresses.length === 0 || process !== undefined || container?.network) return undefined;
+  if (!isIpAddress(parts.host) || isWildcardAddress(parts.host) || isLoopback(parts.host)) return undefined;
+  if (addresses.some((each) => normalizeIp(stripBrackets(each)) === parts.host)) return undefined;
+  return t`, but the host has only ${addresses.filter((each) => !isLoopback(each)).join(', ')}`;
+});
+
+const PRIVILEGED = 1024;
+const detectPrivilegedPort = forEachUrl(LISTEN_FLAGS, ({ parts, member: { notRunning, process } }) => {
+  const port = Number(parts?.port);
+  const { user = 'root' } = process ?? notRunning ?? {};
+  if (notRunning === undefined || !(port > 0 && port < PRIVILEGED) || user === 'root') return undefined;
+  return t` has a port below ${PRIVILEGED}, but etcd runs as ${user}`;
+});
+
+const LACKING = /listen tcp[46]? (?<address>\S{1,100}?): bind: cannot assign requested address/;
+/** Later in the same log etcd has it. */
+const hasIt = (address: string, { raw, host }: LogLine, before: LogLine): boolean =>
+  host === before.host &&
+  raw !== before.raw &&
+  /listening|serving|configuring .* listeners/.test(raw) &&
+  raw.includes(address);
+
+/** An address that its host has only some time after it has booted: DHCP, a VPN, a floating address. */
+const detectLateAddress: Check = ({ lines, told = [] }) => {
+  const isAfterBoot = told.some(
+    ({ event, quote }) => event === 'power-cut' || /\b(?:re)?boot(?:s|ed|ing)?\b/i.test(quote),
+  );
+  return lines.flatMap((line, index) => {
+    const address = LACKING.exec(line.raw)?.groups?.address;
+    if (address === undefined) return [];
+    if (!isAfterBoot && !lines.slice(index + 1).some((later) => hasIt(address, later, line))) return [];
+    return {
+      ...citeLine(line),
+      title: t`etcd starts before its host has the address {address}`,
+      values: { address: address.replace(/:\d+$/, '') },
+      instructions: [
+        t`See whether the host has the address now. If so, let etcd wait for the network: After=network-online.target and Wants=network-online.target under [Unit], and Restart=on-failure under [Service].`,
+        t`If the host has another address since it was restarted, give it the old one back, best a fixed one.`,
+      ],
+      commands: ['ip -brief address', 'systemctl edit etcd'],
+    };
+  });
+};
+
+export const addressNotLocal: Cause = {
+  id: 'address-not-local',
+  family: 'start',
+  title: t`etcd is configured to listen on an address or port that it cannot have on this host`,
+  explanation: t`A listen URL needs an address of the host itself ("ip address" lists them). The public address of a cloud machine is usually not among them, and DHCP may have changed yours. Only advertise URLs may have other addresses. Without IPv6 in the kernel or the container it has no IPv6 address, and link-local ones (fe80::…) do not work. Ports below 1024 are for root (or a service with CAP_NET_BIND_SERVICE).`,
+  patterns: [
+    {
+      match: /listen tcp[46]? (?<address>\S{1,100}?): bind: cannot assign requested address/,
+      certainty: 'proved',
+      title: t`etcd is to listen on {address}, an address that its host does not have`,
+      summary: t`HOST does not have the address $1.`,
+    },
+    {
+      match:
+        /bind: (?:can't assign requested address|The requested address is not valid)|EADDRNOTAVAIL|address family not supported by protocol|EAFNOSUPPORT|fe80:\S{0,60}: (?:bind|connect): invalid argument/,
+      certainty: 'proved',
+    },
+    {
+      match:
+        /(?:listen tcp[46]? (?<address>\S{1,100}?): )?bind: (?:permission denied|operation not permitted)|An attempt was made to access a socket in a way forbidden/,
+      certainty: 'proved',
+      summary: t`etcd on HOST is not allowed to listen on that port: use 2379 and 2380.`,
+      when: ({ raw }) => !PORT_DENIED.test(raw),
+    },
+  ],
+  checks: [detectForeignListenAddress, detectPrivilegedPort, detectLateAddress],
+  ruledOutBy: [hostHasAddress, etcdIsRunning],
+  suggestedBy: { 'address-changed': 5, rebooted: 2 },
+  leadsTo: DOWN,
+  instructions: t`Compare {address} with the host’s addresses; listen on one that it has (or on 0.0.0.0), on a port above 1023, and advertise the public one.`,
+  commands: ['ip -brief address'],
+  fixedBy: 'replay',
+  remedies: {
+    profile: {
+      instructions: [
+        '…',
+        t`If the host has another address for good, tell the cluster (all data stays); after a new router, with an --address for each member.`,
+      ],
+      commands: ['etcd-wizard member update PROFILE --address NAME=IP'],
+    },
+    k0s: {
+      instructions: [
+        t`k0s gives etcd the address spec.storage.etcd.peerAddress of its configuration file. Write one there that the host has ({address} is none), and start k0s again.`,
+        t`If the host has a new address for good, etcd’s member list needs it, too: the other controllers go on dialling the old one.`,
+      ],
+      commands: [
+        'ip -brief address',
+        'sudo grep -n -A3 "etcd:" /etc/k0s/k0s.yaml',
+        'sudo k0s etcd member-list',
+        ({ restart }) => restart,
+      ],
+    },
+    'static-pod': {
+      instructions: [
+        t`kubeadm wrote the address that the host had then into etcd’s manifest. The simplest is to give the host that address back, as a second one: certificates and member list have it, too.`,
+        t`If it has a new one for good: change it in the manifests of /etc/kubernetes/manifests, issue the certificates again for it, and tell the cluster ("etcdctl member update").`,
+      ],
+      commands: ['ip -brief address', 'sudo grep -n -e "-urls=" /etc/kubernetes/manifests/etcd.yaml'],
+    },
+    rke: {
+      instructions: t`RKE takes it from "address" and "internal_address" in cluster.yml. Write one there that the host has (a cloud machine rarely has its public one), then run "rke up".`,
+      commands: ['ip -brief address', 'grep -n address cluster.yml'],
+    },
+  },
+};

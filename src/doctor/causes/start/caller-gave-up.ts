@@ -1,0 +1,61 @@
+import { t } from '../../../base/language.ts';
+import { formatDuration } from '../../checks/clocks.ts';
+import { citeLine, inPastedText } from '../../checks/helpers.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine } from '../../evidence.ts';
+import type { Cause, Check } from '../types.ts';
+
+const GAVE_UP =
+  /time(?:d )?-?out waiting for (?:the )?etcd|etcd\b.{0,60}(?:did not (?:start|come up|become ready)|not ready) (?:in time|within)|(?:gave|giving) up waiting for (?:the )?etcd|timed out waiting for .{0,40}\betcd/i;
+/** Its first sign of life, by itself or by what starts it. */
+const LIVES =
+  /\betcd[- ]version\b|\bstarting (?:an )?etcd\b|\betcd\b.{0,30}\b(?:first log|shim create|(?:container )?(?:created|started))|ready to serve client requests|serving (?:insecure )?client (?:traffic|requests)|became (?:leader|follower)/i;
+/** After that it has been started anew. */
+const MAX_LATE_MS = 10 * 60_000;
+const DAY_MS = 86_400_000;
+
+/** Times alone are enough to compare two lines of one day. */
+function getTime({ at, raw }: LogLine): number | undefined {
+  const [, hours, minutes, seconds] = /(?<![\d:])(\d\d):(\d\d):(\d\d)(?![\d:])/.exec(raw) ?? [];
+  const ofDay =
+    seconds === undefined ? undefined : (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)) * 1000;
+  return ofDay ?? (at === undefined ? undefined : at % DAY_MS);
+}
+
+/** A caller that waits for etcd a fixed time, and gives up shortly before etcd is there. */
+const detectLateStart: Check = inPastedText(({ lines }) => {
+  const gaveUp = lines.find(({ raw, isProse }) => isProse !== true && GAVE_UP.test(raw));
+  const end = gaveUp && getTime(gaveUp);
+  if (gaveUp === undefined || end === undefined) return [];
+  const signs = lines.flatMap((line) => {
+    const time = line !== gaveUp && line.isProse !== true && LIVES.test(line.raw) ? getTime(line) : undefined;
+    return time === undefined ? [] : { line, late: time - end };
+  });
+  const [first] = signs.toSorted((a, b) => a.late - b.late);
+  if (first === undefined || first.late <= 0 || first.late > MAX_LATE_MS) return [];
+  return {
+    ...citeLine(gaveUp),
+    title: t`The program that waits for etcd gave up {late} before etcd was there`,
+    text: [
+      t`etcd shows its first sign of life ${formatDuration(first.late)} after that.`,
+      quoteLine(gaveUp),
+      quoteLine(first.line),
+    ],
+    values: { late: formatDuration(first.late) },
+  };
+});
+
+export const callerGaveUp: Cause = {
+  id: 'caller-gave-up',
+  family: 'start',
+  title: t`The program that waits for etcd gave up before etcd was there`,
+  explanation: t`kubeadm and other installers wait for a fixed time. etcd itself comes up, only later: its image still has to be fetched, or the disk is slow. Its member may already be in the list of the cluster, which then waits for it.`,
+  checks: [detectLateStart],
+  leadsTo: ['service-restarts', 'member-not-started'],
+  instructions: [
+    t`See what took the time between the creation of etcd’s container and its first line: most often the image. Fetch the images before the next try (kubeadm config images pull).`,
+    t`If etcd runs on this host now, look at the member list from another one. Before this host joins once more, undo the half join there (kubeadm reset on this new host alone), and see that its entry has left the member list.`,
+    t`Newer releases of kubeadm wait longer.`,
+  ],
+  commands: ['sudo crictl ps -a | grep etcd', ({ log }) => log(), 'etcdctl member list -w table'],
+};

@@ -1,0 +1,49 @@
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { quoteStatement } from '../../context/support.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine } from '../../evidence.ts';
+import type { Cause, Check } from '../types.ts';
+
+const NOT_THERE = /i\/o timeout|no route to host|connection refused|network is unreachable|deadline exceeded/;
+
+const isLookedFor = ({ program, port, side, error, remote }: LogLine): boolean =>
+  program === 'etcd' && port === 'peer' && side === 'dialler' && remote !== undefined && NOT_THERE.test(error);
+
+/** "changed it to 10.7.0.12", "the new address 10.7.0.12" */
+const isNamedAsNew = (address: string, lines: readonly LogLine[]): boolean =>
+  lines.some(({ raw, isProse }) => {
+    const before = isProse === true && raw.includes(address) ? raw.slice(0, raw.indexOf(address)) : '';
+    return /(?:\b(?:to|new|now|auf|neue?\w*)|→|->|为|на)[^.;]{0,20}$/i.test(before);
+  });
+
+const detectFormerAddress: Check = ({ door, lines, told = [] }) => {
+  const changes = told.filter(({ event }) => event === 'address-changed');
+  const failed =
+    door === 'lines' && changes.length > 0
+      ? lines.filter((line) => isLookedFor(line) && !isNamedAsNew(line.remote ?? '', lines))
+      : [];
+  const addresses = unique(failed.flatMap(({ remote = [] }) => remote));
+  if (failed.length === 0) return [];
+  return {
+    text: [...changes.slice(0, 2).map(quoteStatement), ...failed.slice(0, 2).map(quoteLine)],
+    hosts: addresses,
+    values: { former: addresses.join(', ') },
+    lines: failed,
+  };
+};
+
+export const formerAddress: Cause = {
+  id: 'former-address',
+  family: 'start',
+  title: t`The members still look for each other at their former addresses`,
+  explanation: t`etcd keeps the peer URLs of all members in its data. A new address of a host, or in its settings, does not change them there.`,
+  checks: [detectFormerAddress],
+  suggestedBy: { 'address-changed': 1 },
+  leadsTo: ['peer-unreachable', 'member-down'],
+  instructions: [
+    t`Give the hosts their former addresses back ({former}), as second ones beside the new: the members then find each other again, and no data is lost.`,
+    t`After that, tell the cluster the new address of one member after another, with "etcdctl member update ID --peer-urls=…". Its settings and the names in its certificates need the new address, too.`,
+  ],
+  commands: ['ip -brief address', 'etcdctl member list'],
+};

@@ -1,0 +1,153 @@
+import { t } from '../../../base/language.ts';
+import { etcdIsRunning, portIsFree } from '../../checks/contradictions.ts';
+import { isFromController } from '../../checks/handshakes.ts';
+import { forEachMember } from '../../checks/helpers.ts';
+import { forEachUrl, LISTEN_FLAGS } from '../../checks/listeners.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { LogLine, MemberEvidence } from '../../evidence.ts';
+import type { Printed } from '../../printed/types.ts';
+import {
+  formatSetting,
+  isIpAddress,
+  isLoopback,
+  isReachableAt,
+  parseUrl,
+  splitList,
+  type UrlParts,
+} from '../../queries.ts';
+import { type Cause, type Check, DOWN } from '../types.ts';
+
+/** Another program listens on etcd's port: seen on the host, or by a dial that succeeds while etcd is stopped. */
+const detectPortInUse = forEachUrl(LISTEN_FLAGS, ({ url, parts: own, setting, member }, { dials }) => {
+  const { name, host, facts, process, notRunning, container } = member;
+  const parts = own && container?.network ? findPublished(own, container.network) : own;
+  // A running etcd has its ports.
+  if (parts === undefined || (process !== undefined && notRunning === undefined)) return undefined;
+  const taken = dials.find((dial) => dial.to === name && !['dns', 'tcp'].includes(dial.stage) && isAt(dial.url, parts));
+  if (taken !== undefined && notRunning !== undefined && host !== undefined && facts === undefined)
+    return {
+      text: t`${taken.url} accepts connections although etcd is not running: another program uses the port of ${formatSetting(setting)}`,
+    };
+  const holder = facts?.listeners.find(
+    ({ port, address }) => String(port) === parts.port && isReachableAt(address, parts.host),
+  );
+  if (holder === undefined) return undefined;
+  const { process: program = t`another program`, pid, address, port } = holder;
+  const who = `${program}${pid === undefined ? '' : t` (process ${pid})`}`;
+  return { text: t`${who} listens on ${address}:${port}, where ${setting.flag} has ${url}`, ...(pid && { pid }) };
+});
+
+/** The host's port for a container's listen URL; undefined if it is not published. */
+function findPublished(
+  url: UrlParts,
+  { ports }: NonNullable<NonNullable<MemberEvidence['container']>['network']>,
+): UrlParts | undefined {
+  const outside = ports.find(({ inside }) => String(inside) === url.port)?.outside;
+  return outside === undefined ? undefined : { ...url, host: '0.0.0.0', port: String(outside) };
+}
+
+/** Only an IP address: behind a name another host or a load balancer may answer. */
+const isAt = (dialled: string, listening: UrlParts): boolean => {
+  const at = parseUrl(dialled);
+  return at?.port === listening.port && isIpAddress(at.host) && isReachableAt(listening.host, at.host);
+};
+
+type Other = NonNullable<MemberEvidence['others']>[number];
+
+function listensAt(other: Other, url: string): boolean {
+  const to = parseUrl(url);
+  const own = [other.clientUrls, other.peerUrls].flatMap(splitList).flatMap((each) => parseUrl(each) ?? []);
+  return own.some(
+    ({ host, port }) => port === to?.port && (isReachableAt(host, to.host) || isLoopback(host) || !/\d$/.test(to.host)),
+  );
+}
+
+/** The member is not running, and an etcd of another cluster answers at its address. */
+const detectOtherEtcd = forEachMember(({ name, process, others = [] }, { dials }) => {
+  const answered = dials.filter(
+    (dial) => dial.to === name && isFromController(dial) && dial.stage !== 'tcp' && dial.stage !== 'dns',
+  );
+  return others.flatMap((other) => {
+    const url = answered.find((dial) => listensAt(other, dial.url))?.url;
+    if (process !== undefined || other.pid === undefined || url === undefined) return [];
+    const data = other.dataDir === '' ? '' : t`, data in ${other.dataDir}`;
+    return {
+      text: t`${name} is not running; at ${url} another etcd on the same host, "${other.name}", answers (${other.manager}, process ${other.pid}${data}).`,
+      values: { pid: String(other.pid), address: url.replace(/^https?:\/\//, '') },
+    };
+  });
+});
+
+/** By systemd, or by an installer. A container that ends has its own log. */
+const FAILS_TO_START =
+  /failed to (?:re)?start (?:the )?(?:etcd|service)|\bjob for etcd\S* failed|failed to start etcd|etcd\S*: main process exited/i;
+
+const isService = ({ raw, program }: LogLine): boolean => program !== 'container' && FAILS_TO_START.test(raw);
+
+/** What holds the ports: a container, or a process that listens there. */
+const findRunning = ({ containers = [], listeners = [] }: Printed): string | undefined =>
+  containers.find(({ isRunning }) => isRunning)?.name ??
+  listeners.flatMap(({ process, pid, port }) =>
+    process === 'etcd' && (port === 2379 || port === 2380) ? `etcd${pid === undefined ? '' : ` (${pid})`}` : [],
+  )[0];
+
+/** A service of etcd that does not start while another etcd runs on the same host, as the text shows. */
+const detectSecondEtcd: Check = ({ lines, printed = [] }) => {
+  const failed = lines.find(isService);
+  // A service that its manager shows as running is the same etcd.
+  const isBack = printed.some(({ services = [] }) => services.some(({ isRunning }) => isRunning));
+  const name = printed.map(findRunning).find((each) => each !== undefined);
+  if (failed === undefined || isBack || name === undefined) return [];
+  return {
+    text: [t`The service does not start, and another etcd runs on this host: ${name}.`, quoteLine(failed)],
+    hosts: failed.host === undefined ? [] : [failed.host],
+    instructions: [
+      t`The other etcd has the ports 2379 and 2380. If a cluster needs it (as on a control plane of Kubernetes), leave it alone, and use another host or other ports.`,
+      t`Only if that cluster is given up: remove it with the tool that made it (kubeadm reset), then start again.`,
+    ],
+    commands: ['sudo ss -ltnp', 'sudo crictl ps | grep etcd'],
+  };
+};
+
+export const portInUse: Cause = {
+  id: 'port-in-use',
+  family: 'start',
+  title: t`Another program uses the port`,
+  explanation: t`Only one program can listen on an address and port. Often it is another etcd: one that was started manually, a second unit, a static pod of Kubernetes, the distribution’s own service. Clients then reach that one, with other certificates, other data or no TLS.`,
+  patterns: [
+    {
+      match: /listen tcp[46]? (?<address>\S{1,100}?): bind: (?:address already in use|Only one usage of each)/,
+      certainty: 'proved',
+      title: t`Another program uses {address}`,
+      summary: t`On HOST another program uses the port $1.`,
+    },
+    {
+      match:
+        /(?<!listen tcp[46]? \S{1,100}: )bind: (?:address already in use|Only one usage of each socket address)|Bind for \S{1,60} failed: port is already allocated|EADDRINUSE|\b[Pp]ort (?:to )?\d+ is (?:already )?(?:in use|used|taken|occupied)\b/,
+      certainty: 'proved',
+    },
+  ],
+  checks: [detectPortInUse, detectOtherEtcd, detectSecondEtcd],
+  ruledOutBy: [portIsFree, etcdIsRunning],
+  // Clients reach the program that uses the port.
+  leadsTo: [
+    ...DOWN,
+    'tls-to-http-port',
+    'peer-http-https-mix',
+    'silent-port',
+    'wrong-ca',
+    'self-signed-server',
+    'server-san-missing',
+    'cluster-id-mismatch',
+  ],
+  instructions: [
+    t`Find out which program uses {address}. If it is the etcd of Kubernetes or of another cluster that is needed, leave it alone, and give this one other ports or another host.`,
+    t`Otherwise stop it and keep it from starting again, then start the member.`,
+  ],
+  commands: [
+    'sudo ss -ltnp',
+    ({ unit }) => unit && 'systemctl status --no-pager {pid}',
+    ({ all }) => all,
+    'sudo crictl ps | grep etcd',
+  ],
+};

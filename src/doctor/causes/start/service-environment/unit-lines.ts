@@ -1,0 +1,187 @@
+/** Lines of a unit or drop-in that keep etcd from starting. */
+
+import { formatList } from '../../../../base/format.ts';
+import { t } from '../../../../base/language.ts';
+import type { Directive } from '../../../../hosts/discovery/types.ts';
+import { forEachMember } from '../../../checks/helpers.ts';
+import { COMMAND_STEPS, correctLines, formatDirective, isWithoutSettings } from '../../../checks/units.ts';
+import { quoteLine } from '../../../engine/patterns.ts';
+import type { Evidence, LogLine, MemberEvidence } from '../../../evidence.ts';
+import { isOfOtherService } from '../../../log/manager.ts';
+import { listFacts } from '../../../printed/later.ts';
+import { findCommand } from '../../../queries.ts';
+import type { Check, Observation, Remedy } from '../../types.ts';
+
+/** systemd's exit codes for what it could not do before it ran etcd (systemd.exec, "Process Exit Codes"). */
+const BY_EXIT_CODE: Readonly<Record<number, string>> = {
+  200: 'WorkingDirectory',
+  // The program is looked for below it.
+  203: 'RootDirectory',
+  210: 'RootDirectory',
+  216: 'Group',
+  217: 'User',
+};
+
+/** A failure of what begins with "-" does not count. */
+const find = ({ directives = [] }: MemberEvidence, key: string): Directive[] =>
+  directives.filter((each) => each.key === key && !/^[@:+!|]*-/.test(each.value));
+
+function listFaulty(member: MemberEvidence): Directive[] {
+  const { said = '', exitCode } = member.notRunning ?? {};
+  // The exit code may be that of an earlier run.
+  if (/\bresources\b/.test(said))
+    return find(member, 'EnvironmentFile').filter(({ value }) => member.facts?.files[value] === undefined);
+  if (exitCode !== undefined) return find(member, BY_EXIT_CODE[exitCode] ?? '');
+  // Without a code of its own, etcd has not run: a command before it failed.
+  return /\bexit-code\b/.test(said) ? find(member, 'ExecStartPre') : [];
+}
+
+const REFUSED_FLAGS = /valid flag|verify(?:ing)? flags|provided but not defined|etcd --help/;
+
+/** An etcd that logs something else got its flags, so the text is not the unit as it is. Without a variable etcd runs all the same. */
+export const detectBrokenCommand: Check = ({ printed = [], lines }) => {
+  const hasFlags = lines.some(({ program, message }) => program === 'etcd' && !REFUSED_FLAGS.test(message));
+  return listFacts(printed, 'brokenCommand')
+    .filter(({ fact: { rows } }) => !hasFlags || rows.some((row) => /^\s*Environment=/.test(row)))
+    .map(({ fact: { fault, rows } }) => ({
+      text: rows.map((row) => row.trim()),
+      instructions: COMMAND_STEPS[fault],
+      commands: [({ reload }) => reload, ({ restart }) => restart],
+    }));
+};
+
+export const detectFaultyUnitLine = forEachMember((member) => {
+  const faulty = member.notRunning === undefined ? [] : listFaulty(member);
+  const lines = formatList(faulty.map(formatDirective));
+  if (faulty.length === 0) return undefined;
+  return {
+    certainty: faulty.length === 1 ? 'proved' : 'likely',
+    text: t`systemd does not get as far as etcd on ${member.name}, because of ${lines}.`,
+    ...correctLines(lines),
+  };
+});
+
+/** A unit that does not name the settings any more, or a package's own in the place of one that is gone. */
+export const detectUnitWithoutSettings = forEachMember((member, evidence) => {
+  const { name, manager, directives = [] } = member;
+  const source = directives.filter(({ key }) => /^(?:ExecStart|EnvironmentFile)$/.test(key));
+  if (source.length === 0 || !isWithoutSettings(member, evidence)) return undefined;
+  const changes = (evidence.sinceHealthy?.changes ?? []).filter(
+    ({ host, path }) => host === name && path?.includes(`/${manager?.name}.service`),
+  );
+  return {
+    title: t`The unit starts etcd without the settings of its cluster`,
+    text: [formatList(source.map(formatDirective)), ...changes.map(({ what }) => what)],
+  };
+});
+
+export const START_AGAIN: NonNullable<Remedy['commands']> = [({ reload }) => reload, ({ restart }) => restart];
+
+const findValue = (lines: readonly LogLine[], key: string): string | undefined =>
+  lines.flatMap(({ raw }) => (raw.startsWith(`${key}=`) ? raw.slice(key.length + 1).trim() : []))[0];
+
+const SHELL = /^[-@:+!]*\S*\/(?:ba|da|k|z)?sh\b.* -\w*c\b/;
+/** A shell gives its place to a single plain command, and stays beside others: "a && b", pipes, output to a file. */
+const STAYS = /[|;>]|&&/;
+const CONTAINER = /^[-@:+!]*\S*\b(?:docker|podman|nerdctl)\b.* (?:run|start)\b/;
+const BACKGROUND = /(?:^|\s)nohup\s|(?<!&)&["'\s]*$/;
+
+const WAITS = /start operation timed out|because a timeout|Result: timeout|result 'timeout'|activating \(start\)/i;
+const ENDED_WELL = /Deactivated successfully|status=0\/SUCCESS|inactive \(dead\)/;
+
+/** Why systemd never hears that etcd is ready, although it serves. */
+function explainSilence(
+  type: string,
+  command: string,
+  access: string | undefined,
+): Pick<Observation, 'title' | 'instructions' | 'commands'> | undefined {
+  if (type === 'forking')
+    return {
+      title: t`systemd waits for etcd to go into the background (Type=forking), which it never does`,
+      instructions: t`Write Type=notify in the unit: etcd reports by itself when it is ready.`,
+      commands: START_AGAIN,
+    };
+  if (type !== 'notify' || access === 'all') return undefined;
+  if (CONTAINER.test(command))
+    return {
+      title: t`systemd waits for a report that etcd cannot send out of its container`,
+      instructions: t`Write Type=simple in the unit: with Type=notify systemd ends the container after 90 seconds.`,
+      commands: START_AGAIN,
+    };
+  if (!SHELL.test(command) || !STAYS.test(command) || /["'\s;]exec\s/.test(command)) return undefined;
+  return {
+    title: t`systemd does not accept etcd’s report that it is ready, because it comes from below a shell`,
+    instructions: t`Write "exec" before etcd in the command of ExecStart, so that etcd takes the shell’s place; or start it without a shell: its output goes to the journal by itself.`,
+    commands: START_AGAIN,
+  };
+}
+
+function judgeType({ lines }: Evidence): Observation[] {
+  const { rows, text } = findCommand(lines, /^ExecStart=.*\S/);
+  const command = text.replace(/^ExecStart=/, '');
+  if (!/\betcd\b/.test(command)) return [];
+  const type = findValue(lines, 'Type') ?? 'simple';
+  const create = (
+    signs: readonly LogLine[],
+    found: Pick<Observation, 'title' | 'instructions' | 'commands'> | undefined,
+  ): Observation[] =>
+    found === undefined || signs.length === 0
+      ? []
+      : [
+          {
+            ...found,
+            text: [
+              ...(type === 'simple' ? [] : [`Type=${type}`]),
+              ...rows.slice(0, 1).map(quoteLine),
+              ...signs.map(quoteLine),
+            ],
+            lines: signs,
+          },
+        ];
+  const waits = lines.filter((line) => WAITS.test(line.raw) && !isOfOtherService(line, lines));
+  const ended = lines.filter((line) => ENDED_WELL.test(line.raw) && !isOfOtherService(line, lines));
+  return [
+    ...create(waits, explainSilence(type, command, findValue(lines, 'NotifyAccess'))),
+    ...create(
+      ended,
+      BACKGROUND.test(command)
+        ? {
+            title: t`The unit sends etcd into the background, and systemd then ends it`,
+            instructions: t`Take "&" and "nohup" out of ExecStart: systemd itself keeps etcd running, and ends what a command leaves behind.`,
+            commands: START_AGAIN,
+          }
+        : undefined,
+    ),
+  ];
+}
+
+/** "Control process" is what runs before etcd. With Type=forking it is etcd itself. */
+const BEFORE_FAILS =
+  /: Control process exited, code=\w+,? status=(?!0)|^Process: \d+ ExecStartPre=.*status=(?!0)\d+|\(code=exited, status=(?!0)\d+.*ExecStartPre/i;
+const MAKES_FOLDER = /\bmkdir (?!.*-\w*p)(?:-\S+ )*(?<folder>\/\S+)/;
+
+function findFailedCommand({ lines }: Evidence): Observation | [] {
+  const failed = lines.filter((line) => BEFORE_FAILS.test(line.raw) && !isOfOtherService(line, lines));
+  const shown = lines.filter(({ raw }) => /^ExecStartPre=(?![@:+!|]*-)\S/.test(raw));
+  if (failed.length === 0 || findValue(lines, 'Type') === 'forking') return [];
+  const folder = shown.flatMap(({ raw }) => MAKES_FOLDER.exec(raw)?.groups?.folder ?? [])[0];
+  return {
+    title: t`A command that the unit runs before etcd (ExecStartPre=) fails, so etcd does not start`,
+    text: [...failed, ...shown].map(quoteLine),
+    hosts: failed.flatMap(({ host }) => host ?? []).slice(0, 1),
+    lines: failed,
+    instructions: [
+      ...(folder === undefined
+        ? []
+        : [
+            t`"mkdir" without -p fails if the folder exists, as it does from the second start on: write mkdir -p ${folder}`,
+          ]),
+      t`Run the commands of ExecStartPre= by hand, as the user of the unit: their message is also in the journal. Correct them, or take them out if etcd does not need them.`,
+    ],
+    commands: [({ settings }) => settings, ({ log }) => log(), ...START_AGAIN],
+  };
+}
+
+/** A pasted unit that does not fit how etcd behaves, or runs something before it that fails. */
+export const detectUnitMisfit: Check = (evidence) =>
+  evidence.door === 'lines' ? [judgeType(evidence), findFailedCommand(evidence)].flat() : [];

@@ -1,0 +1,130 @@
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { unique } from '../../../base/unique.ts';
+import { getNamedGroups, quoteLine } from '../../engine/patterns.ts';
+import type { LogLine } from '../../evidence.ts';
+import { listFacts } from '../../printed/later.ts';
+import { FORMER_RANCHER } from '../remedies.ts';
+import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+import { DISTRIBUTION_PATTERNS } from './setup-stopped/distributions.ts';
+import { KUBEADM_PATTERNS, type SetupPattern } from './setup-stopped/kubeadm.ts';
+
+const MESSAGES: readonly SetupPattern[] = [...KUBEADM_PATTERNS, ...DISTRIBUTION_PATTERNS];
+
+/**
+ * What the programs say that set up etcd: kubeadm, the kubelet, K3s, Talos, kOps, Ansible. They check and wait for things of their
+ * own, so such a message is no fault of etcd. The member list shows faults that a message about waiting does not.
+ */
+const detectToolMessage: Check = ({ lines, printed = [] }) => {
+  const hasReason =
+    lines.some(({ isOwn, error, level }) => isOwn === true && (error !== '' || level === 'fatal')) ||
+    printed.some(({ memberList }) => memberList !== undefined);
+  const explained = new Set<LogLine>();
+  return MESSAGES.filter(({ isVague }) => isVague !== true || !hasReason).flatMap(
+    ({ match, when, title, instructions, commands, followedBy }): Observation | [] => {
+      const found = lines.flatMap((line) => {
+        const said = explained.has(line) ? null : match.exec(line.raw);
+        return said === null || when?.(line, said, lines) === false ? [] : { line, values: getNamedGroups(said) };
+      });
+      const [first] = found;
+      if (first === undefined) return [];
+      const own = found.map(({ line }) => line);
+      for (const line of own) explained.add(line);
+      const { values } = first;
+      const { host = first.line.host } = values;
+      return {
+        title,
+        instructions,
+        commands,
+        text: own.slice(0, 2).map(quoteLine),
+        hosts: host === undefined ? [] : [host],
+        values,
+        lines: [...own, ...lines.filter((line) => !own.includes(line) && followedBy?.test(line.raw) === true)],
+      };
+    },
+  );
+};
+
+const NOT_HEALTHY = /Failed to bring up Etcd Plane: .{0,80}hosts \[(?<hosts>[^\]]{1,400})\]/;
+/** The reason is known to the other end alone. */
+const REFUSED = /remote error: tls: (?:bad certificate|unknown certificate)/;
+const WAS_USED =
+  /\b(?:was|were|been|used) (?:\w+ ){0,3}?(?:in|for|part of|by) (?:an?(?:other)?|the) (?:\w+ ){0,2}?cluster\b|\b(?:old|previous|former|deleted|earlier) (?:rancher |rke |custom )?(?:cluster|installation)\b|\b(?:re-?install|deleted)\w* (?:\w+ ){0,2}?(?:rancher|cluster)\b/i;
+
+/** Rancher and RKE say only that etcd is not healthy. etcd’s log beside it, or the user, tells of an earlier cluster. */
+const detectRancherLeftovers: Check = ({ lines }) => {
+  const failed = lines.filter(({ raw }) => NOT_HEALTHY.test(raw));
+  const refused = lines.filter(({ raw }) => REFUSED.test(raw));
+  const told = lines.filter(({ raw }) => WAS_USED.test(raw));
+  const hasReason = lines.some(({ isOwn, error, level }) => isOwn && (/x509/.test(error) || level === 'fatal'));
+  const [first] = failed;
+  if (first === undefined || hasReason || (refused.length === 0 && told.length === 0)) return [];
+  const hosts = NOT_HEALTHY.exec(first.raw)?.groups?.hosts?.split(/[\s,]+/) ?? [];
+  return {
+    title: t`The node still has certificates or data of an earlier cluster`,
+    text: [...told.slice(0, 1), ...refused.slice(0, 1), first].map(quoteLine),
+    hosts,
+    lines: [...failed, ...refused, ...lines.filter(({ raw }) => /cluster ID mismatch/i.test(raw))],
+    ...FORMER_RANCHER,
+  };
+};
+
+const RECAP = /^(?<host>[\w.-]{1,253}) +: ok=\d+ /;
+
+/** systemd’s answer, with or without the task around it. */
+const NO_REASON_OF_TASK =
+  /Unable to (?:re)?start service \S*etcd|Job for \S*etcd\S* failed|systemctl \S*[^"]{0,80}etcd|^FAILED - RETRYING|requested service \S*etcd|connection refused|context deadline exceeded/;
+/** What a client says of a member that does not run yet is none. */
+const REASON = /x509|tls: |etcdserver: (?!request timed out|no leader)|no such host/;
+
+/** Ansible prints systemd’s answer to the start. The reason is in etcd’s log on that host. */
+const detectFailedTask: Check = ({ lines, printed = [] }) => {
+  const failed = listFacts(printed, 'failedStarts').flatMap(({ fact }) => fact);
+  const hosts = unique(failed.map(({ host }) => host));
+  const hasReason = lines.some(
+    ({ isOwn, error, level }) => isOwn === true && (REASON.test(error) || level === 'fatal'),
+  );
+  if (hosts.length === 0 || hasReason) return [];
+  const named = formatList(hosts);
+  const found = lines.filter(({ raw }) => NO_REASON_OF_TASK.test(raw) || RECAP.test(raw));
+  if (failed.every(({ isMissing }) => isMissing))
+    return {
+      title: t`There is no service of etcd on ${named}`,
+      hosts,
+      text: t`Ansible was to start it there, and systemd does not know it.`,
+      values: { host: hosts[0] ?? '' },
+      lines: found,
+      instructions: t`The task before, which installs etcd or writes its unit, was skipped, or made one with another name. Compare the name in the playbook with those on the host; after a new unit file systemd has to be reloaded (daemon_reload: true).`,
+      commands: ['ssh {host} "systemctl list-unit-files | grep -i etcd; type -a etcd"'],
+    };
+  const isWaiting = failed.every((each) => each.isWaiting);
+  const [first = ''] = hosts;
+  return {
+    title: isWaiting
+      ? t`etcd on ${named} was started, and was not ready in time`
+      : t`etcd on ${named} ended at its start, and only its own log there says why`,
+    hosts,
+    text: t`Ansible’s task that starts or checks etcd failed on ${named}, and what it prints has not etcd’s own reason.`,
+    values: { host: first },
+    lines: found,
+    instructions: [
+      t`On ${named} read the last lines of etcd’s own log: they decide.`,
+      isWaiting
+        ? t`etcd is ready only once more than half of the members in its --initial-cluster answer. So look there for addresses that it does not reach: port 2380 closed by a firewall, a member that was not started, or data of an earlier attempt.`
+        : t`Correct what they name in the inventory or the variables of the playbook, not on the host, and run the playbook again.`,
+    ],
+    commands: ['ssh {host} sudo journalctl -u etcd -n 50 --no-pager', 'ssh {host} systemctl cat etcd'],
+  };
+};
+
+export const setupStopped: Cause = {
+  id: 'setup-stopped',
+  family: 'start',
+  title: t`The program that sets up etcd here stopped, or waits for something`,
+  explanation: t`kubeadm, K3s, Talos, kOps, Ansible and charts have conditions of their own before they start etcd, and limits for how long they wait. The message is theirs: certificates and data of etcd may be sound.`,
+  checks: [detectToolMessage, detectFailedTask, detectRancherLeftovers],
+  leadsTo: [...DOWN, 'data-dir-is-file', 'start-timeout', 'no-existing-cluster', 'config-file-invalid'],
+  isGeneric: true,
+  instructions: t`Do what the message asks for, then run the same program again.`,
+  commands: [({ log }) => log()],
+};

@@ -1,0 +1,223 @@
+import { t } from '../../../base/language.ts';
+import { anyOf } from '../../any-of.ts';
+import { etcdIsRunning } from '../../checks/contradictions.ts';
+import { inPastedText } from '../../checks/helpers.ts';
+import { forEachUrl, LISTEN_FLAGS } from '../../checks/listeners.ts';
+import { hasReleaseBefore } from '../../checks/releases.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import type { Evidence, LogLine, MemberEvidence } from '../../evidence.ts';
+import { getSettingValue, isIpAddress } from '../../queries.ts';
+import { SETTING_REMEDIES } from '../remedies.ts';
+import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
+
+/** etcd’s types.NewURLs and NewURLsMap, and Go’s net/url. */
+const REFUSED =
+  /URL scheme must be http|URL address does not have the form|URL must not contain a path|first path segment in URL|missing protocol scheme|missing port in address|error setting up initial cluster|unexpected empty host|invalid character .{1,6} in host name/;
+
+const FLAGS = [
+  'initial-cluster',
+  'listen-peer-urls',
+  'initial-advertise-peer-urls',
+  'listen-client-urls',
+  'advertise-client-urls',
+] as const;
+const URL_FORM = /^(?:https?|unixs?):\/\/(?:\[[\da-f:.]+\]|[\w.-]+|\*):\d{1,5}$/i;
+
+interface Context {
+  scheme: 'http' | 'https';
+  port: number;
+}
+
+const getContext = (member: MemberEvidence, flag: string): Context => {
+  const isPeer = flag !== 'listen-client-urls' && flag !== 'advertise-client-urls';
+  const prefix = isPeer ? 'peer-' : '';
+  const isTls = [`${prefix}cert-file`, `${prefix}auto-tls`].some((each) => getSettingValue(member, each) !== '');
+  return { scheme: isTls ? 'https' : 'http', port: isPeer ? 2380 : 2379 };
+};
+
+/** Undefined if it cannot be told what was meant. */
+function correctUrl(given: string, { scheme, port }: Context): string | undefined {
+  const { own, host, ownPort } =
+    /^(?:(?<own>https?):?\/{1,3})?(?<host>\[[\da-f:.]+\]|[\w.-]+)(?::(?<ownPort>\d{1,5}))?(?:\/.*)?$/i.exec(
+      given.replace(/["'\s]/g, ''),
+    )?.groups ?? {};
+  return host === undefined ? undefined : `${own ?? scheme}://${host}:${ownPort ?? port}`;
+}
+
+/** Members are mostly numbered: etcd-01 is followed by etcd-02. */
+function guessName(own: string, distance: number, index: number): string {
+  const { stem = '', number } = /^(?<stem>.*?)(?<number>\d+)$/.exec(own)?.groups ?? {};
+  const next = Number(number) + distance;
+  return number === undefined || next < 0 ? `NAME${index + 1}` : `${stem}${String(next).padStart(number.length, '0')}`;
+}
+
+interface Correction {
+  value: string;
+  lacksNames?: true;
+}
+
+function correctCluster(member: MemberEvidence, value: string, context: Context): Correction | undefined {
+  const entries = value.split(',').map((each) => {
+    const { name, url = '' } = /^\s*(?:(?<name>[^=/]+)=)?(?<url>.*)$/.exec(each)?.groups ?? {};
+    return { name, url: URL_FORM.test(url) ? url : correctUrl(url, context) };
+  });
+  if (entries.some(({ url }) => url === undefined)) return undefined;
+  const name = getSettingValue(member, 'name');
+  const advertised = getSettingValue(member, 'initial-advertise-peer-urls');
+  const at = Math.max(
+    0,
+    entries.findIndex(({ url }) => url === advertised),
+  );
+  const named = entries.map((each, index) => {
+    const guessed = name !== '' && index === at ? name : guessName(name, index - at, index);
+    return `${each.name ?? guessed}=${each.url}`;
+  });
+  return { value: named.join(','), ...(entries.some((each) => each.name === undefined) && { lacksNames: true }) };
+}
+
+function correct(member: MemberEvidence, flag: (typeof FLAGS)[number]): Correction | undefined {
+  const value = getSettingValue(member, flag);
+  const context = getContext(member, flag);
+  if (value === '') return undefined;
+  if (flag === 'initial-cluster') return correctCluster(member, value, context);
+  const urls = value.split(',').map((url) => (URL_FORM.test(url) ? url : correctUrl(url, context)));
+  return urls.includes(undefined) ? undefined : { value: urls.join(',') };
+}
+
+/** Only beside etcd’s refusal: a text may show settings with a part left out. */
+function detectWrongUrl({ door, lines, members }: Evidence): Observation[] {
+  const refusals: LogLine[] = door === 'lines' ? lines.filter(({ raw }) => REFUSED.test(raw)) : [];
+  if (refusals.length === 0) return [];
+  return members.flatMap((member) =>
+    FLAGS.flatMap((flag): Observation | [] => {
+      const given = getSettingValue(member, flag);
+      const { value, lacksNames } = correct(member, flag) ?? {};
+      if (value === undefined || value === given) return [];
+      return {
+        title: lacksNames
+          ? t`--initial-cluster lacks the names of the members`
+          : t`--${flag} has a URL that etcd does not accept`,
+        text: [`--${flag}=${given}`, ...refusals.slice(0, 2).map(quoteLine)],
+        hosts: [member.name],
+        lines: refusals,
+        instructions: [
+          t`Write --${flag}=${value}`,
+          ...(lacksNames
+            ? [
+                t`Before each URL stands the name of its member, exactly as that one has it in --name. All members get the same value.`,
+              ]
+            : []),
+        ],
+        commands: [({ settings }) => settings],
+      };
+    }),
+  );
+}
+
+/** - ETCD_NAME="a": YAML takes only marks around the whole entry away. */
+const QUOTED = /^-\s+(?<setting>[A-Z][A-Z0-9_]*)=["'].*["']$/;
+const IN_FILE = /^(?<setting>ETCD_[A-Z0-9_]+)=["'].*["']$/;
+const USES_FILE = /\s--env-file\b|^env_file:/;
+/** The mark shows in the error, or the value is refused. */
+const REFUSED_VALUE =
+  /invalid value|URL scheme must be|must be (?:http|"host:port")|parse "|first path segment|invalid character|no valid|couldn't find local name|not find|invalid boolean|parsing/i;
+
+/** Quotation marks that become part of a variable: in a list of a compose file, and in a file for --env-file. */
+const detectQuotedValue: Check = inPastedText(({ lines }) => {
+  const hasFile = lines.some(({ raw }) => USES_FILE.test(raw));
+  const quoted = lines.filter(({ raw }) => QUOTED.test(raw) || (hasFile && IN_FILE.test(raw)));
+  const refused = lines.filter(
+    ({ raw, isOwn, isProse }) => isProse !== true && isOwn === true && REFUSED_VALUE.test(raw),
+  );
+  const [first] = quoted;
+  if (first === undefined || refused.length === 0) return [];
+  const { setting = '' } = (QUOTED.exec(first.raw) ?? IN_FILE.exec(first.raw))?.groups ?? {};
+  return {
+    title: t`The quotation marks of {setting} become part of its value`,
+    text: [...quoted.slice(0, 2), ...refused.slice(0, 2)].map(quoteLine),
+    values: { setting },
+    lines: refused,
+    instructions: t`Take the marks away, or put them around the whole entry: - "ETCD_NAME=etcd0". Files for --env-file have none at all. Then make the container anew: a restart keeps the old variables.`,
+    commands: ['sudo docker compose up -d --force-recreate'],
+  };
+});
+
+const URL_FLAGS = [...LISTEN_FLAGS, 'advertise-client-urls', 'initial-advertise-peer-urls', 'initial-cluster'];
+
+const WITHOUT_BRACKETS = /^[a-z]{2,10}:\/\/([0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}?)(?::\d{1,5})?\/?$/i;
+
+const detectIpv6WithoutBrackets = forEachUrl(URL_FLAGS, ({ url }) =>
+  WITHOUT_BRACKETS.test(url) ? t` has an IPv6 address without square brackets` : undefined,
+);
+
+/** types.NewURLs: scheme, host and port, no path. */
+const detectInvalidUrl = forEachUrl(URL_FLAGS, ({ url, parts }) => {
+  if (WITHOUT_BRACKETS.test(url) || /^unixs?:\/\//.test(url)) return undefined;
+  if (parts === undefined) return t` is no URL`;
+  if (!/^https?$/.test(parts.scheme)) return t` has the scheme ${parts.scheme}, but must have http or https`;
+  if (parts.port === '') return t` has no port`;
+  if (Number(parts.port) > 65_535) return t` has the port ${parts.port}, but the highest is 65535`;
+  return /:\d+\/.+/.test(url) ? t` has a path` : undefined;
+});
+
+/** embed.Config.Validate (checkBindURLs), since 3.2: "expected IP in URL for binding". "localhost" is allowed. */
+const detectListenUrlWithName = forEachUrl(LISTEN_FLAGS, ({ parts }, { lines }) =>
+  parts === undefined || isIpAddress(parts.host) || parts.host === 'localhost' || hasReleaseBefore(lines, '3.2.0')
+    ? undefined
+    : t` has a name instead of an address`,
+);
+
+export const urlInvalid: Cause = {
+  id: 'url-invalid',
+  family: 'start',
+  title: t`A URL in the settings has a form that etcd does not accept`,
+  explanation: t`A URL is scheme, host and port: https://10.0.0.11:2380. Several are separated by commas, without spaces. A missing scheme or port, a path, quotation marks or a space are refused. An IPv6 address needs square brackets: https://[2001:db8::11]:2379. A listen URL needs an IP address (or localhost); names are for the advertise URLs. Only --initial-cluster takes name=URL.`,
+  patterns: [
+    {
+      match: /https?:\/\/(?<ip>[\da-f]{1,4}(?::[\da-f]{0,4}){2,7}):(?<port>\d{4,5})(?![\d:])/i,
+      when: ({ raw }) => /invalid value|too many colons|form "host:port"|error verifying/.test(raw),
+      instructions: t`Write the IPv6 address in square brackets, wherever the URL is set: https://[{ip}]:{port}`,
+    },
+    {
+      match: /expected IP in URL for binding \((?<url>[^)]{1,200})\)/,
+      on: 'text',
+      certainty: 'proved',
+      summary: t`A listen URL of HOST has a name: write the host’s address, or 0.0.0.0, instead of the name in $1.`,
+    },
+    {
+      match: anyOf([
+        'URL address does not have the form "host:port"',
+        'first path segment in URL cannot contain colon',
+        'URL scheme must be http',
+        'URL must not contain a path',
+        'unexpected empty host',
+        'no valid URLs given',
+        'missing port in address',
+        'must be "host:port"',
+        'missing protocol scheme',
+        'unsupported protocol scheme',
+        /invalid character .{1,6} in host name/,
+        'invalid URL escape',
+        /invalid port "[^"]{0,60}" after host/,
+        'URL address must contain port',
+        'failed to parse string to URL',
+        /unexpected error setting up (?:listen|advertise|initial-advertise)-/,
+        'too many colons in address',
+        /lookup https?(?: on |:)/,
+        'unknown port',
+        /bad (?:IP|port) in address specification/,
+        'error parsing endpoint "',
+      ]),
+      on: 'text',
+      certainty: 'proved',
+    },
+    { match: /curl: \(3\)|(?:bad\/illegal format|malformed) (?:or missing )?URL|URL using bad/i, certainty: 'proved' },
+  ],
+  checks: [detectWrongUrl, detectQuotedValue, detectListenUrlWithName, detectIpv6WithoutBrackets, detectInvalidUrl],
+  ruledOutBy: [etcdIsRunning],
+  leadsTo: [...DOWN, 'flag-value'],
+  instructions: t`Correct the URL that the line names, also in --initial-cluster: http:// or https:// before the address, and the port after it.`,
+  commands: [({ settings }) => settings, 'cat /etc/etcd/etcd.conf'],
+  fixedBy: 'replay',
+  remedies: SETTING_REMEDIES,
+};

@@ -1,0 +1,43 @@
+import { t } from '../../../base/language.ts';
+import { anyCaseOf } from '../../any-of.ts';
+import { chainIsVerified, endedEtcdIsRunning } from '../../checks/contradictions.ts';
+import { checkHandshakes } from '../../checks/handshake-causes.ts';
+import type { Cause } from '../types.ts';
+
+export const caNotACa: Cause = {
+  id: 'ca-not-a-ca',
+  family: 'trust',
+  title: t`The CA is not allowed to sign this certificate`,
+  explanation: t`A CA’s certificate must say that it is one (basicConstraints CA:TRUE) and, if it limits its use, that it may sign certificates (keyCertSign). Certificates made with "openssl x509 -req" and no extensions say neither. A CA can also limit how many CAs are allowed below it (pathlen), and the names that it may sign for (name constraints). Go refuses whatever was signed beyond that.`,
+  patterns: [
+    {
+      match: anyCaseOf([
+        'parent certificate cannot sign this kind of certificate',
+        'certificate is not authorized to sign other certificates',
+        'invalid CA certificate',
+        /INVALID_CA\b/,
+        'key usage does not include certificate signing',
+        /verify error:num=(?:24|32|79):/,
+        'too many intermediates for path length constraint',
+        'PATH_LENGTH_EXCEEDED',
+        'path length constraint exceeded',
+        'not authorized to sign for this name',
+        'issuer has name constraints but leaf',
+        'permitted subtree violation',
+        'excluded subtree violation',
+      ]),
+      certainty: 'proved',
+      blames: 'nobody',
+    },
+  ],
+  checks: [checkHandshakes],
+  covers: ['path-length', 'name-constraint'],
+  ruledOutBy: [chainIsVerified, endedEtcdIsRunning],
+  leadsTo: ['no-existing-cluster', 'wrong-ca'],
+  instructions: [
+    t`If the CA’s certificate does not say that it is one, or may not sign certificates: recreate it with basicConstraints CA:TRUE and keyUsage keyCertSign, and install it on every host. If the CA keeps its key, the certificates that it signed stay valid.`,
+    t`If it limits names or the CAs below it: leave out the names that it may not sign for, or sign with a CA that is allowed to.`,
+  ],
+  commands: ['openssl x509 -in CA-FILE -noout -ext basicConstraints,keyUsage,nameConstraints'],
+  fixedBy: 'replay',
+};

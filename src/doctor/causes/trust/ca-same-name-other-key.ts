@@ -1,0 +1,80 @@
+import { posix } from 'node:path';
+import { t } from '../../../base/language.ts';
+import { chainIsVerified } from '../../checks/contradictions.ts';
+import { checkHandshakes } from '../../checks/handshake-causes.ts';
+import { FORMER_RANCHER } from '../remedies.ts';
+import type { Cause, Check } from '../types.ts';
+
+const IS_REFUSED = /unknown authority|verification error|bad certificate/;
+
+/** Listings of one CA file on several hosts: an older file is that of an earlier cluster. */
+const detectOlderCa: Check = ({ lines, printed = [] }) => {
+  const refused = lines.filter(({ raw }) => IS_REFUSED.test(raw));
+  const listed = printed
+    .flatMap(({ host, files = [] }) =>
+      files.flatMap(({ path, date }) =>
+        host !== undefined && date !== undefined && /(?:^|[-_.])ca\.(?:pem|crt)$/.test(posix.basename(path))
+          ? { host, path, date }
+          : [],
+      ),
+    )
+    .toSorted((a, b) => a.date.localeCompare(b.date));
+  const [oldest] = listed;
+  const newer = listed.findLast(({ path, host }) => path === oldest?.path && host !== oldest.host);
+  if (refused.length === 0 || oldest === undefined || newer === undefined || oldest.date === newer.date) return [];
+  return {
+    text: t`${oldest.path} on ${oldest.host} is of ${oldest.date}, and on ${newer.host} of ${newer.date}: ${oldest.host} seems to have the files of an earlier cluster.`,
+    hosts: [oldest.host],
+  };
+};
+
+export const caSameNameOtherKey: Cause = {
+  id: 'ca-same-name-other-key',
+  family: 'trust',
+  title: t`Two CAs have the same name, and the other one signed the certificate`,
+  explanation: t`A certificate names the CA that signed it. The CA file has a CA of that name, but its key does not match the signature: two CAs share one name. That happens when a set-up script runs twice, when a tool loses its state and creates a new CA, or when each host created its own. Only the fingerprints differ.`,
+  patterns: [
+    {
+      match:
+        /^x509: certificate signed by unknown authority \(possibly because of "(?<why>x509: (?:ECDSA|Ed25519) verification failure|crypto\/rsa: verification error|x509: signature algorithm specifies an? [^"]{1,80}|[^"]*verification (?:failure|error))" while trying to verify candidate authority certificate "(?<ca>[^"]*)"/,
+      on: 'error',
+      certainty: 'proved',
+      blames: 'nobody',
+    },
+    {
+      // Cut off before the reason: a key that does not match is the usual one.
+      match:
+        /^x509: certificate signed by unknown authority \(p(?:ossibly)?(?: because(?: of(?: "(?!x509: [ic])[^"]{0,120}"?)?)?)?\s?(?:while.{0,80})?[…>.]{0,3}$/,
+      on: 'error',
+      blames: 'nobody',
+      when: ({ error }) => !/candidate authority certificate "[^"]*"\)?$/.test(error),
+    },
+    // A signature of the handshake is by the certificate's own key: "key-mismatch" has that.
+    {
+      match:
+        /x509: (?:ECDSA|Ed25519) verification failure|(?<!invalid signature by the \w+ certificate: )crypto\/rsa: ?(?:verification error|\.\.|…)/,
+      blames: 'nobody',
+    },
+    {
+      match:
+        /certificate signature failure|signature check failed|asn1 encoding routines.{0,20}EVP lib|CERT_SIGNATURE_FAILURE|error 7 at 0 depth|invalid peer certificate: BadSignature|bad_cert,\s?invalid_signature|SEC_ERROR_BAD_SIGNATURE/i,
+      certainty: 'proved',
+      blames: 'nobody',
+    },
+  ],
+  checks: [checkHandshakes, detectOlderCa],
+  ruledOutBy: [chainIsVerified],
+  blocksRequests: true,
+  suggestedBy: { 'certificates-changed': 2 },
+  leadsTo: ['no-existing-cluster'],
+  instructions: [
+    t`Compare the fingerprints of the CA file on every host and of the CA that signed; keep one CA and reissue the certificates of the other.`,
+    t`If both are in use, put both into the CA files during the change, and restart the members one by one: etcd reads its CA file only at its start.`,
+  ],
+  commands: [
+    'openssl x509 -in CA-FILE -noout -subject -fingerprint -sha256',
+    'openssl verify -CAfile CA-FILE CERTIFICATE-FILE',
+  ],
+  fixedBy: 'replay',
+  remedies: { rke: FORMER_RANCHER },
+};

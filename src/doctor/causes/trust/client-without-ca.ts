@@ -1,0 +1,68 @@
+import { t } from '../../../base/language.ts';
+import { isFromController } from '../../checks/handshakes.ts';
+import { checkPastedClients } from '../../checks/pasted-clients.ts';
+import type { LogLine } from '../../evidence.ts';
+import { lacksCa } from '../../log/typed-command.ts';
+import { ifText } from '../../log/whole-text.ts';
+import { CLIENT } from '../../queries.ts';
+import type { Cause, Check, Pattern } from '../types.ts';
+
+/** In a small image. The discovery service and others have certificates of public CAs. */
+const NO_SYSTEM_CAS: Pattern = {
+  match: /https:\/\/discovery\..{0,400}(?:failed to load system roots|unknown authority)/,
+  blames: 'nobody',
+  title: t`The host or image has no public CAs, so etcd cannot verify the discovery service`,
+  instructions: [
+    t`Install the package ca-certificates there, or mount the host’s folder into the container: -v /etc/ssl/certs:/etc/ssl/certs:ro. etcd’s own CA has nothing to do with it.`,
+    t`Or do without discovery: name all members in --initial-cluster.`,
+  ],
+  commands: ['sudo apt-get install ca-certificates', 'apk add ca-certificates'],
+};
+
+/** A certificate that is refused for its dates, names or usages was signed by a known CA. */
+const namesOtherFault = (lines: readonly LogLine[]): boolean =>
+  lines.some(({ raw }) => /x509: (?!certificate signed by unknown authority)/.test(raw));
+
+const detectClientWithoutCa: Check = ({ client, dials }) => {
+  // A client that dials http verifies no certificate: the scheme is wrong then, and a CA would not help.
+  const presented = dials.find(
+    (dial) => isFromController(dial) && dial.port === 'client' && dial.chain.length > 0 && !/^http:/i.test(dial.url),
+  );
+  if (client === undefined || client.ca !== undefined || presented === undefined) return [];
+  const text = t`${presented.url} presents a certificate of "${presented.chain.at(-1)?.issuer}", but the client has no CA file.`;
+  return { hosts: [CLIENT], text };
+};
+
+export const clientWithoutCa: Cause = {
+  id: 'client-without-ca',
+  family: 'trust',
+  title: t`The client has no CA file, so it uses the system’s CAs`,
+  explanation: t`The CA of an etcd cluster is a private one. A client without it (etcdctl --cacert, ETCDCTL_CACERT, curl --cacert) uses the public CAs of the operating system, and none of them signed the server’s certificate. On macOS and Windows the system then also applies its own rules, for example at most 825 days.`,
+  confusedWith: { 'wrong-ca': t`If the client has a CA file, it holds another CA.` },
+  patterns: [
+    NO_SYSTEM_CAS,
+    { match: /x509: failed to load system roots and no roots provided/, on: 'error', blames: 'nobody' },
+    { match: /certificate is not standards compliant/, blames: 'nobody' },
+    {
+      match: /^Error: +context deadline exceeded/,
+      blames: 'nobody',
+      when: ifText((lines) => lacksCa(lines) && !namesOtherFault(lines)),
+    },
+    // Browsers and PowerShell ask the system.
+    { match: /ERR_CERT_AUTHORITY_INVALID|Could not establish trust relationship for the SSL/, blames: 'nobody' },
+    {
+      match: /\bno CA file specified|\bno \w{1,20}_ssl_trusted_certificate for/,
+      certainty: 'proved',
+      blames: 'nobody',
+    },
+  ],
+  checks: [checkPastedClients, detectClientWithoutCa],
+  blocksRequests: true,
+  suggestedBy: { 'certificates-changed': 7 },
+  leadsTo: ['wrong-ca', 'intermediate-missing'],
+  instructions: t`Give the client the cluster’s CA: etcdctl and curl take it with --cacert.`,
+  commands: [
+    'export ETCDCTL_CACERT=CA ETCDCTL_CERT=CERTIFICATE ETCDCTL_KEY=KEY',
+    'eval "$(etcd-wizard handoff etcdctl PROFILE)"',
+  ],
+};

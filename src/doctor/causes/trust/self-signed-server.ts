@@ -1,0 +1,49 @@
+import { formatList } from '../../../base/format.ts';
+import { t } from '../../../base/language.ts';
+import { checkHandshakes } from '../../checks/handshake-causes.ts';
+import { hasAutoTls } from '../../checks/handshakes.ts';
+import { forEachMember } from '../../checks/helpers.ts';
+import { checkSettings } from '../../checks/settings.ts';
+import { getSettingValue, isFlagOn } from '../../queries.ts';
+import type { Cause } from '../types.ts';
+
+const detectAutoTls = forEachMember((member, { dials }) => {
+  const [leaf] = dials.find(({ to, port, chain }) => to === member.name && port === 'client' && chain[0])?.chain ?? [];
+  if (!hasAutoTls(member, 'client') || leaf?.selfSigned !== true) return undefined;
+  return t`${member.name} runs with --auto-tls and presents the self-signed certificate "${leaf.subject}".`;
+});
+
+/** pkg/transport ignores both when it creates its own certificate (embed/config.go, ClientSelfCert). */
+const detectAutoTlsWithoutAuth = checkSettings((member) =>
+  ['', 'peer-'].flatMap((port) => {
+    const [auto, certificate] = [`${port}auto-tls`, `${port}cert-file`];
+    if (!isFlagOn(member, auto) || getSettingValue(member, certificate) !== '') return [];
+    const dropped = [`${port}client-cert-auth`, `${port}trusted-ca-file`].filter(
+      (flag) => isFlagOn(member, flag) || (flag.endsWith('-file') && getSettingValue(member, flag) !== ''),
+    );
+    if (dropped.length === 0) return [];
+    return t`--${auto} without --${certificate} disables ${formatList(dropped.map((flag) => `--${flag}`))}`;
+  }),
+);
+
+export const selfSignedServer: Cause = {
+  id: 'self-signed-server',
+  family: 'trust',
+  title: t`The server presents a self-signed certificate`,
+  explanation: t`With --auto-tls (on the peer port --peer-auto-tls) etcd creates its own certificate at every start, and no client can verify it. It also silently ignores --client-cert-auth and --trusted-ca-file: every client that reaches the port can connect. A manually installed self-signed certificate looks the same.`,
+  confusedWith: { 'wrong-ca': t`If issuer and subject of the certificate differ, another CA signed it.` },
+  patterns: [
+    {
+      match:
+        /DEPTH_ZERO_SELF_SIGNED_CERT|SSL certificate problem: self[- ]signed certificate(?! in)|Verify return code: 18|\b18: self[- ]signed certificate|certificate verify failed: self[- ]signed certificate(?! in)|verify error:num=18:/i,
+      certainty: 'proved',
+      blames: 'other',
+    },
+    { match: /automatically generate certificates|--(?:peer-)?auto-tls\b/, on: 'text', program: ['etcd'] },
+  ],
+  checks: [checkHandshakes, detectAutoTls, detectAutoTlsWithoutAuth],
+  blocksRequests: true,
+  leadsTo: ['wrong-ca', 'intermediate-missing', 'no-existing-cluster'],
+  instructions: t`Remove --auto-tls and --peer-auto-tls, and give the member certificates of your CA with --client-cert-auth and --peer-client-cert-auth.`,
+  fixedBy: 'replay',
+};

@@ -1,0 +1,29 @@
+import { t } from '../../../base/language.ts';
+import { checkHandshakes } from '../../checks/handshake-causes.ts';
+import type { Cause } from '../types.ts';
+
+export const weakSignature: Cause = {
+  id: 'weak-signature',
+  family: 'trust',
+  title: t`A certificate is signed with SHA-1, or its key is too weak`,
+  explanation: t`Go and OpenSSL no longer accept signatures with SHA-1, nor RSA keys of less than 1024 bits (newer ones: 2048): they can be forged. Tools from old how-tos still make them.`,
+  patterns: [
+    {
+      match: /insecure algorithm (?<algorithm>\S+?)["\s]|insecure algorithm (?<algorithm2>\S+)$/,
+      on: 'error',
+      certainty: 'proved',
+      blames: 'other',
+    },
+    {
+      match:
+        /CA_MD_TOO_WEAK|ca md too weak|digest algorithm too weak|EE_KEY_TOO_SMALL|EE certificate key too weak|ee key too small|rsa: key(?: size)? too small|tls: certificate RSA key size too small/i,
+      certainty: 'proved',
+      blames: 'nobody',
+    },
+  ],
+  checks: [checkHandshakes],
+  leadsTo: ['no-existing-cluster'],
+  instructions: t`Issue it again with SHA-256 and an ECDSA P-256 or RSA 2048 key.`,
+  commands: ['openssl x509 -in CERTIFICATE-FILE -noout -text | grep -E "Signature Algorithm|Public-Key"'],
+  fixedBy: 'renew',
+};

@@ -1,0 +1,125 @@
+import { t } from '../../../base/language.ts';
+import { CERTIFICATE_REQUIRED, NONE_PROVIDED, WITHHOLDING } from '../../checks/client-tls.ts';
+import { chainIsVerified, refusingMemberIsHealthy } from '../../checks/contradictions.ts';
+import { checkHandshakes, isShownByHandshakes } from '../../checks/handshake-causes.ts';
+import { forEachMember } from '../../checks/helpers.ts';
+import { checkPastedClients } from '../../checks/pasted-clients.ts';
+import {
+  describeCertificate,
+  isIssuer,
+  listCertificates,
+  listLeaves,
+  listVagueRefusals,
+  nameFile,
+} from '../../checks/printed-certificates.ts';
+import { detectOutdatedCa, findRefusedDials, isRefusedByCa } from '../../checks/trust.ts';
+import { quoteLine } from '../../engine/patterns.ts';
+import { CLIENT, findSetting, formatSetting, getSettingValue, isFlagOn } from '../../queries.ts';
+import { FORMER_RANCHER } from '../remedies.ts';
+import type { Cause, Check } from '../types.ts';
+import { isRefusedByMember, UNKNOWN_AUTHORITY } from './shared.ts';
+
+const detectWithheldCertificate: Check = ({ lines, program, clientSettings }) => {
+  if (clientSettings?.certificate === undefined || !WITHHOLDING.includes(program?.id)) return [];
+  const refused = lines.filter(
+    ({ error, port }) => port !== 'peer' && (CERTIFICATE_REQUIRED.test(error) || NONE_PROVIDED.test(error)),
+  );
+  if (refused.length === 0) return [];
+  return {
+    title: t`${program?.name} withholds its certificate, because it is not from a CA that etcd trusts`,
+    text: [
+      t`${clientSettings.certificate} is configured, but etcd received no certificate.`,
+      ...refused.slice(0, 2).map(quoteLine),
+    ],
+    lines: refused,
+    instructions: t`Reissue the client certificate from the CA in etcd’s --trusted-ca-file.`,
+  };
+};
+
+/** The CA names that the server accepts do not include the client's. */
+const detectUnacceptableCa: Check = (evidence) =>
+  findRefusedDials(evidence).flatMap((dial) => {
+    const { certificates = [], path = '' } = evidence.client?.certificate ?? {};
+    const { acceptableCas: names = [], to, url } = dial;
+    const [leaf] = certificates;
+    if (leaf === undefined || names.length === 0 || !isRefusedByCa(dial)) return [];
+    if (certificates.some(({ issuer }) => names.includes(issuer))) return [];
+    if (detectOutdatedCa(evidence).some(({ hosts }) => hosts?.includes(to))) return [];
+    if (isShownByHandshakes(evidence, ['intermediate-missing', 'ca-not-a-ca'])) return [];
+    return {
+      certainty: 'likely',
+      hosts: [CLIENT],
+      text: t`${url} accepts certificates of ${names.map((name) => `"${name}"`).join(', ')}, but "${leaf.issuer}" signed the client’s.`,
+      values: { file: path },
+    };
+  });
+
+/** RequireAndVerifyClientCert without ClientCAs: crypto/tls then uses the system's CAs (transport.TLSInfo.ServerConfig). */
+const detectMissingTrustedCa = forEachMember((member, { members }) =>
+  ['', 'peer-'].flatMap((prefix) => {
+    const setting = findSetting(member, `${prefix}client-cert-auth`);
+    const file = `${prefix}trusted-ca-file`;
+    if (setting === undefined || !isFlagOn(member, setting.flag) || getSettingValue(member, file) !== '') return [];
+    const other = members.find((each) => getSettingValue(each, file) !== '');
+    return {
+      text: [
+        t`${member.name} has ${formatSetting(setting)} and no --${file}, so it trusts only the system’s CAs and refuses every certificate of the cluster.`,
+        ...(other ? [t`${other.name} has ${file}=${getSettingValue(other, file)}.`] : []),
+      ],
+    };
+  }),
+);
+
+const detectPrintedOtherIssuer: Check = (evidence) => {
+  const all = listCertificates(evidence);
+  const cas = all.filter((each) => each.subject !== undefined && isIssuer(each, all));
+  const refused = listVagueRefusals(evidence);
+  if (refused.length === 0 || cas.length === 0) return [];
+  return listLeaves(evidence).flatMap((leaf) =>
+    leaf.issuer === undefined || cas.some(({ subject }) => subject === leaf.issuer)
+      ? []
+      : {
+          text: [
+            t`"${leaf.issuer}" signed ${describeCertificate(leaf)}; the CA in the text is "${cas[0]?.subject}".`,
+            ...refused.map(quoteLine),
+          ],
+          values: nameFile(leaf),
+          lines: refused,
+        },
+  );
+};
+
+export const wrongCa: Cause = {
+  id: 'wrong-ca',
+  family: 'trust',
+  title: t`The certificate was signed by a CA that the other side does not trust`,
+  explanation: t`Each side accepts only certificates that were signed by a CA in its own CA file. This one was signed by another CA: the wrong CA file is configured, the certificate belongs to another cluster, or the CA was replaced on one side only.`,
+  confusedWith: {
+    'intermediate-missing': t`If the trusted CA signed the certificate’s issuer, only the intermediate is missing.`,
+    'ca-file-empty': t`If openssl s_client lists no "Acceptable client certificate CA names", the CA file is empty; etcd does not report that at its start.`,
+    'client-without-ca': t`If the client has neither --cacert nor ETCDCTL_CACERT (or its own option for it), it has no CA file.`,
+  },
+  patterns: [{ match: UNKNOWN_AUTHORITY, on: 'error', blames: 'other', when: isRefusedByMember }],
+  checks: [
+    checkHandshakes,
+    checkPastedClients,
+    detectWithheldCertificate,
+    detectUnacceptableCa,
+    detectMissingTrustedCa,
+    detectPrintedOtherIssuer,
+  ],
+  ruledOutBy: [chainIsVerified, refusingMemberIsHealthy],
+  blocksRequests: true,
+  suggestedBy: { 'host-remade': 6, 'certificates-changed': 1, 'member-added': 7 },
+  leadsTo: ['no-existing-cluster'],
+  instructions: [
+    t`Add the certificate’s CA to the CA file on the refusing side, or reissue the certificate from a CA in that file.`,
+    t`A member reads its CA file only when it starts, so restart it after a change. A member with --client-cert-auth but no --trusted-ca-file (or the same for peers) trusts none of your CAs: configure the file.`,
+  ],
+  commands: [
+    'openssl x509 -in CERTIFICATE-FILE -noout -issuer',
+    'openssl x509 -in CA-FILE -noout -subject -fingerprint -sha256',
+  ],
+  fixedBy: 'replay',
+  remedies: { rke: FORMER_RANCHER },
+};

@@ -1,0 +1,169 @@
+/** What listens and answers where a member is dialled. Pure. */
+
+import { t } from '../../base/language.ts';
+import { findListed, normalizeUrl } from '../../etcd/members.ts';
+import type { SymptomId } from '../causes/ids.ts';
+import type { Verdict } from '../causes/types.ts';
+import type { DialEvidence, Evidence, MemberEvidence } from '../evidence.ts';
+import {
+  CLIENT,
+  findMember,
+  formatSide,
+  getMemberList,
+  getSettingUrls,
+  hasKnownSettings,
+  isIpAddress,
+  isReachableAt,
+  parseInitialCluster,
+  parseUrl,
+  toHost,
+  type UrlParts,
+} from '../queries.ts';
+import { findRefusedDials } from './trust.ts';
+
+/** Whether etcd listens where it is dialled. */
+export const isRunning = ({ process, notRunning }: MemberEvidence): boolean =>
+  process !== undefined && notRunning === undefined;
+
+const listListening = (member: MemberEvidence, port?: DialEvidence['port']): UrlParts[] =>
+  // Container networks are checked in causes/unit.ts.
+  !hasKnownSettings(member) || member.container?.network !== undefined
+    ? []
+    : [
+        ...(port === 'peer' ? [] : getSettingUrls(member, 'listen-client-urls')),
+        ...(port === 'client' ? [] : getSettingUrls(member, 'listen-peer-urls')),
+      ];
+
+const formatUrls = (urls: readonly UrlParts[]): string => urls.map(({ url }) => url).join(', ');
+
+/** etcd runs at that address, but listens on another port. */
+export function findWrongPort({ from, to, port, url }: DialEvidence, evidence: Evidence): Verdict | [] {
+  const member = findMember(evidence, to);
+  const dialled = parseUrl(url);
+  // An endpoint of no known member is matched by its address.
+  const known = member?.process === undefined && member?.notRunning === undefined ? evidence.members : [member];
+  const there = known.filter(
+    (each) => isRunning(each) && listListening(each, port).some(({ host }) => isReachableAt(host, dialled?.host ?? '')),
+  );
+  const others = there.flatMap((each) => listListening(each, port));
+  const isOwn = there.some((each) => listListening(each).some((own) => own.port === dialled?.port));
+  if (others.length === 0 || isOwn) return [];
+  // Who dials what a member publishes makes no mistake.
+  const publisher = there.find((each) => listPublished(each, evidence).includes(normalizeUrl(url)));
+  return {
+    id: 'listens-elsewhere',
+    hosts: [publisher?.name ?? toHost(from)],
+    text: t`${formatSide(from)} dials ${url}, but etcd listens at ${formatUrls(others)}.`,
+  };
+}
+
+/** The URLs at which others must reach the member: those of the profile, of the member list, and of its own settings. */
+function listPublished(member: MemberEvidence, evidence: Evidence): string[] {
+  const { clientUrls = [], peerUrls = [] } = findListed(getMemberList(evidence), member) ?? {};
+  const planned = evidence.door === 'profile' ? [member.clientUrl, member.peerUrl] : [];
+  const own = getSettingUrls(member, 'advertise-client-urls').map(({ url }) => url);
+  return [...clientUrls, ...peerUrls, ...own, ...planned].flatMap((url) => (url ? normalizeUrl(url) : []));
+}
+
+/** It runs and listens on that port, but at another address. */
+export function findOtherListenAddress({ from, to, port, url }: DialEvidence, evidence: Evidence): Verdict | [] {
+  const member = findMember(evidence, to);
+  const dialled = parseUrl(url);
+  if (member === undefined || dialled === undefined || !isRunning(member)) return [];
+  const same = listListening(member, port).filter((each) => each.port === dialled.port);
+  const lookup = evidence.lookups.find((each) => each.name === dialled.host && toHost(each.from) === toHost(from));
+  const addresses = isIpAddress(dialled.host) ? [dialled.host] : (lookup?.addresses ?? []);
+  const isServed = same.some(({ host }) => addresses.some((each) => isReachableAt(host, each)));
+  if (same.length === 0 || addresses.length === 0 || isServed) return [];
+  return {
+    id: 'listens-elsewhere',
+    text: t`${formatSide(from)} dials ${url}, but ${to} listens only at ${formatUrls(same)}.`,
+  };
+}
+
+/** etcd runs, and the dialled port is its own, not that of a proxy. */
+const servesAt = (member: MemberEvidence, { url, port }: Pick<DialEvidence, 'url' | 'port'>): boolean => {
+  const urls = listListening(member, port);
+  return isRunning(member) && (urls.length === 0 || urls.some((each) => each.port === parseUrl(url)?.port));
+};
+
+/** RFC 8446, 6.2. Other alerts refuse the client's certificate for reasons that they do not name. */
+const ALERT_SYMPTOMS: Readonly<Record<number, SymptomId>> = { 45: 'dates-alert', 48: 'unknown-ca-alert' };
+const INTERNAL_ERROR = 80;
+
+/** The port accepts connections but answers neither TLS nor plain text. */
+const isSilent = ({ plain, stage }: DialEvidence): boolean => plain === 'silent' && stage === 'tls';
+/** A short request was answered, but a handshake was not: only a handshake has packets of full size. */
+const isCutOff = ({ stage, code, plain }: DialEvidence): boolean =>
+  stage === 'tls' && code === 'ETIMEDOUT' && (plain === 'tls' || plain === 'closed');
+
+/** What answers at a port that accepts connections. */
+export function checkAnswer(dial: DialEvidence, evidence: Evidence): Verdict[] {
+  const { from, url, stage, code = '', alert, plain, chain } = dial;
+  const member = findMember(evidence, dial.to);
+  const isServing = member !== undefined && servesAt(member, dial);
+  const found: Verdict[] = isSilent(dial) ? checkSilentPort(dial, member, evidence) : [];
+  const add = (id: Verdict['id'], text: string, more: Partial<Verdict> = {}) => void found.push({ id, text, ...more });
+  if (url.startsWith('https:') && plain === 'http') add('tls-to-http-port', t`${url} answers in plain HTTP.`);
+  if (isCutOff(dial))
+    add(
+      'large-packets-lost',
+      t`${formatSide(from)} gets an answer from ${url} to a small request, but none to a handshake, which fills a whole packet.`,
+      // A single time-out may come from a busy server.
+      {
+        certainty: evidence.dials.filter(isCutOff).length > 1 ? 'proved' : 'likely',
+        values: { address: parseUrl(url)?.host ?? dial.to },
+      },
+    );
+  // No etcd runs on that host: a proxy has no backend.
+  if (plain === 'closed' && chain.length === 0 && !isServing)
+    add('proxy-backend-dead', t`${url} accepts connections and closes them at once, with TLS and in plain text.`, {
+      certainty: member?.notRunning === undefined ? 'likely' : 'proved',
+    });
+  if (stage === 'tls' && alert === undefined && plain === 'closed' && !chain[0] && /^(?:ECONNRESET|EPIPE|)$/.test(code))
+    add('handshake-cut', t`${url} closes the connection in the middle of the handshake.`);
+  if (alert === INTERNAL_ERROR)
+    add(
+      'internal-error-alert',
+      t`${url} ends the handshake with the alert "internal error": it cannot load its own certificate.`,
+    );
+  else if (findRefusedDials(evidence).includes(dial)) {
+    const id = alert === undefined ? 'closed-after-handshake' : (ALERT_SYMPTOMS[alert] ?? 'client-certificate-refused');
+    const how = alert === undefined ? t`closed without an alert` : t`TLS alert ${alert}`;
+    add(id, t`${url} refuses the client’s certificate (${how}).`, { hosts: [CLIENT] });
+  }
+  return found;
+}
+
+/** If etcd runs at a silent port, it waits for a quorum, which is no cause. */
+function checkSilentPort(dial: DialEvidence, member: MemberEvidence | undefined, evidence: Evidence): Verdict[] {
+  const { to, url } = dial;
+  const isServing = member !== undefined && servesAt(member, dial);
+  const isWaiting = member !== undefined && hasPeers(evidence, member);
+  // Without a quorum only the client port is silent: etcd answers peers at once.
+  const isHalted = (['client', 'peer'] as const).every((port) =>
+    evidence.dials.some((each) => isSilent(each) && each.to === to && each.port === port),
+  );
+  const found: Verdict[] = [];
+  if (member !== undefined && isRunning(member) && isWaiting)
+    found.push({
+      id: 'publish-timeout',
+      text: t`${url} never answers, although etcd is running: it waits for the others.`,
+    });
+  if (isServing && isWaiting && !isHalted) return found;
+  const more = isHalted ? t`like the other port of ${to}: its process hangs` : t`although ${to} has no other member`;
+  const isKnown = member !== undefined && (member.notRunning !== undefined || isRunning(member));
+  found.push({
+    id: 'silent-port',
+    certainty: isKnown ? 'proved' : 'likely',
+    text: t`${url} accepts connections and never answers${isServing ? `, ${more}` : ''}.`,
+  });
+  return found;
+}
+
+/** A single member waits for no peers. If its settings are not known, there may be others. */
+const hasPeers = ({ members }: Evidence, member: MemberEvidence): boolean =>
+  members.length > 1 ||
+  !hasKnownSettings(member) ||
+  parseInitialCluster(member).length !== 1 ||
+  (member.memberList ?? []).length > 1;

@@ -1,0 +1,50 @@
+/** What a pasted text shows about a client’s certificate, and whether etcd answered the client. */
+
+import { t } from '../../base/language.ts';
+import type { RuleMatch } from '../causes/types.ts';
+import { quoteLine } from '../engine/patterns.ts';
+import type { Evidence, LogLine } from '../evidence.ts';
+import { recognizeClient } from '../log/client-program.ts';
+import { readTypedCommands } from '../log/typed-command.ts';
+
+export const CERTIFICATE_REQUIRED = /remote error: tls: certificate required/;
+export const NONE_PROVIDED = /tls: client didn't provide a certificate/;
+
+/** Java, GnuTLS and Go's default send a certificate only if it is from a CA that the server asks for. */
+export const WITHHOLDING: readonly (string | undefined)[] = ['coredns', 'jetcd', 'wget'];
+
+export const mayWithholdCertificate = (lines: readonly LogLine[]): boolean =>
+  WITHHOLDING.includes(recognizeClient(lines)?.id);
+
+export const ANSWER =
+  /\betcdserver: \w|"(?:GET|POST|PUT|DELETE) \/\S{1,400} HTTP\/1\.[01]" [24]\d\d\b|^\{"(?:etcdserver|health|header|action|errorCode)":/;
+/** Lines that name the fault themselves are no matter of candidates. */
+const IS_SPECIFIC = /x509|\btls\b|certificate|HTTP response|refused|proxy/i;
+/** Before the failure. What was long ago may have ended since, like a certificate. */
+const MAX_ROWS_BEFORE = 30;
+
+/** An answer of etcd shows that the client's address, its certificates and the way there are fine, whatever else fails. */
+export function findAnswer({ id, lines = [] }: RuleMatch, evidence: Evidence): string | undefined {
+  if (evidence.door !== 'lines' || lines.length === 0) return undefined;
+  if (lines.some(({ raw, program }) => program === 'etcd' || IS_SPECIFIC.test(raw))) return undefined;
+  // curl has the CA that this client lacks.
+  if (id === 'client-without-ca' && readTypedCommands(evidence.lines).isReachedWithCa) return undefined;
+  const last = lines.reduce((newest, { row = 0 }) => Math.max(newest, row), 0);
+  const [dialled, ...others] = new Set(lines.flatMap(({ remote }) => remote ?? []));
+  const isSameHost = ({ remote = dialled }: LogLine): boolean =>
+    others.length === 0 && (dialled === undefined || remote === dialled);
+  const answer = evidence.lines.find(
+    (line) =>
+      line.program !== 'etcd' && ANSWER.test(line.raw) && (line.row ?? 0) >= last - MAX_ROWS_BEFORE && isSameHost(line),
+  );
+  return answer && t`etcd answered this client: ${quoteLine(answer)}`;
+}
+
+const REFUSED = /remote error: tls: (?:bad|unknown|expired) certificate(?! authority)/;
+
+const SCRAPES = /:\d{2,5}\/metrics\b/;
+
+export const listRefusedClients = ({ lines }: Evidence): LogLine[] =>
+  lines.filter(({ raw, program, port }) => program !== 'etcd' && port !== 'peer' && REFUSED.test(raw));
+
+export const isScraping = ({ raw }: LogLine): boolean => SCRAPES.test(raw);

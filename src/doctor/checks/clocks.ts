@@ -1,0 +1,51 @@
+/** Finds the wrong clock. Each side verifies certificates by its own clock. Pure. */
+
+import { type ClockReading, CONTROLLER_CLOCK, findTrueClock, getClockError } from '../../base/clocks.ts';
+import { t } from '../../base/language.ts';
+import type { Evidence } from '../evidence.ts';
+import { CLIENT, findMember, isController, memoize } from '../queries.ts';
+
+/** An HTTP date has no fractions of seconds and was taken some time after the evidence was started. */
+const COARSE_MS = 120_000;
+
+interface Clock extends ClockReading {
+  /** Member, or '' for this computer. */
+  host: string;
+}
+
+/** This computer's clock first. For members without SSH the date of their HTTP answers is used. */
+export const collectClocks = memoize((evidence: Evidence): Clock[] => [
+  { host: CLIENT, ...CONTROLLER_CLOCK },
+  ...evidence.members.flatMap(({ name, clock }): Clock | [] => {
+    if (clock !== undefined) return { host: name, ...clock };
+    const answer = evidence.dials.find(({ to, serverDate }) => to === name && serverDate !== undefined);
+    if (answer?.serverDate === undefined) return [];
+    return { host: name, skewMs: answer.serverDate - evidence.at, errorMs: COARSE_MS };
+  }),
+]);
+
+const getTrueClock = memoize((evidence: Evidence) =>
+  findTrueClock(collectClocks(evidence).filter(({ host }) => host !== CLIENT)),
+);
+
+/** Epoch milliseconds by the clock of a member or of this computer; if unknown, by this computer's. */
+export const getHostTime = (evidence: Evidence, host: string): number =>
+  evidence.at + (isController(host) ? 0 : (findMember(evidence, host)?.clock?.skewMs ?? 0));
+
+export const getTrueTime = (evidence: Evidence): number => evidence.at + getTrueClock(evidence).skewMs;
+
+/** Milliseconds that a host's clock is off; 0 within the measurement error. */
+export function getHostClockError(evidence: Evidence, host: string): number {
+  const clock = collectClocks(evidence).find((each) =>
+    isController(host) ? each.host === CLIENT : each.host === host,
+  );
+  return clock === undefined ? 0 : getClockError(clock, getTrueClock(evidence));
+}
+
+/** "3 s", "2 h", "365 days" */
+export function formatDuration(ms: number): string {
+  const seconds = Math.abs(ms) / 1000;
+  if (seconds < 120) return `${Math.round(seconds * 10) / 10} s`;
+  if (seconds < 7200) return `${Math.round(seconds / 60)} min`;
+  return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : t`${Math.round(seconds / 86_400)} days`;
+}

@@ -1,0 +1,246 @@
+/** Certificate and key files, checked as Go's tls.X509KeyPair and etcd's NewCertPool read them. Pure. */
+
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import { compareVersions } from '../../etcd/versions.ts';
+import type { Observation, Verdict } from '../causes/types.ts';
+import type { Evidence, FileEvidence, FileRole } from '../evidence.ts';
+import { CLIENT, findMember, formatFile, formatSide, formatTime, memoize } from '../queries.ts';
+import { getEtcdVersion } from './settings.ts';
+
+type Kind = 'certificate' | 'key' | 'ca' | 'crl';
+
+interface Placed {
+  /** Member, or '' for this computer. */
+  host: string;
+  kind: Kind;
+  file: FileEvidence;
+}
+
+const KINDS: Record<FileRole, Kind> = {
+  'server-cert': 'certificate',
+  'server-key': 'key',
+  'client-ca': 'ca',
+  'peer-cert': 'certificate',
+  'peer-key': 'key',
+  'peer-ca': 'ca',
+  'client-crl': 'crl',
+  'peer-crl': 'crl',
+  'client-cert-of-server': 'certificate',
+};
+
+const listFiles = ({ client, members }: Evidence): Placed[] => [
+  ...(['ca', 'certificate', 'key'] as const).flatMap((kind) => {
+    const file = client?.[kind];
+    return file === undefined ? [] : { host: CLIENT, kind, file };
+  }),
+  ...members.flatMap(({ name, files }) =>
+    (Object.entries(files) as [FileRole, FileEvidence][]).map(([role, file]) => ({
+      host: name,
+      kind: KINDS[role],
+      file,
+    })),
+  ),
+];
+
+/** All problems of files, each with the id of its cause. They are proved, because the content shows them. */
+export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
+  const ofFile = (id: Verdict['id'], host: string, file: FileEvidence, text: string): Verdict => ({
+    id,
+    hosts: [host],
+    text: `${formatFile(file, host)} ${text}.`,
+    values: { file: file.path, host: formatSide(host) },
+    // A replay replaces no folder by a file.
+    ...(file.damage === FOLDER && { isManual: true }),
+  });
+  return [
+    ...listFiles(evidence).flatMap((placed) => {
+      const [id, text] = findProblem(placed) ?? [];
+      const isHarmless =
+        (PARSED.includes(id) && isPresented(evidence, placed)) ||
+        (id === 'certificate-malformed' && isReadByEtcd(evidence, placed.host, placed.file.path));
+      return id === undefined || text === undefined || isHarmless ? [] : ofFile(id, placed.host, placed.file, text);
+    }),
+    ...evidence.members.flatMap((member) => {
+      const version = getEtcdVersion(member);
+      // Before 3.6 etcd accepts PEM and DER of any version, since then only DER of version 2 (x509.ParseRevocationList).
+      if (version === undefined || compareVersions(version, '3.6.0') < 0) return [];
+      return [member.files['client-crl'], member.files['peer-crl']].flatMap((file) => {
+        if (file?.crl === undefined || (file.form === 'der' && file.crl.version === 2)) return [];
+        const has = file.form === 'der' ? t`is of version ${file.crl.version ?? 1}` : t`is PEM`;
+        return ofFile('crl-not-readable', member.name, file, t`${has}; etcd ${version} reads only DER of version 2`);
+      });
+    }),
+    ...listPairs(evidence).flatMap(({ host, certificate, key }) => {
+      const [id, text] = comparePair(certificate, key) ?? [];
+      return id === undefined || text === undefined ? [] : ofFile(id, host, certificate, text);
+    }),
+  ];
+});
+
+/**
+ * Go releases differ in what they parse (negative serial numbers are refused since 1.23, depending on the "go" line of etcd's
+ * go.mod). If etcd is running with exactly this file, its release accepted the file at its start (tls.X509KeyPair, NewCertPool),
+ * and so do other members of the same version.
+ */
+export function isReadByEtcd(evidence: Evidence, host: string, path: string | undefined): boolean {
+  const versions = unique(evidence.members.flatMap((each) => (each.process ? (getEtcdVersion(each) ?? []) : [])));
+  const { files = {}, process, notRunning } = findMember(evidence, host) ?? {};
+  const file = Object.values(files).find((each) => each.path === path);
+  const { startedAt = 0 } = process ?? {};
+  if (file === undefined || versions.length !== 1 || notRunning !== undefined) return false;
+  // We can parse all of it. A file that no parser reads was replaced after the start, whatever its date is (cp -p, rsync).
+  const { certificates, malformed = [], modifiedAt = startedAt } = file;
+  return modifiedAt < startedAt && malformed.length > 0 && certificates.length >= malformed.length;
+}
+
+/** Problems on which parsers differ, but for a passphrase. */
+const PARSED: readonly Observation['id'][] = ['certificate-malformed', 'key-not-parsable'];
+
+const PAIRS = [
+  ['client', 'server-cert', 'server-key'],
+  ['peer', 'peer-cert', 'peer-key'],
+] as const;
+
+/**
+ * etcd reads the pair of a port at each handshake (transport.TLSInfo, GetCertificate). If it presents this certificate, Go accepts both
+ * files, whatever other parsers say: it skips the public half in a key, which OpenSSL checks.
+ */
+const isPresented = ({ members, dials }: Evidence, { host, file }: Placed): boolean =>
+  members.some(({ name, files }) =>
+    PAIRS.some(([port, certificate, key]) => {
+      const own = files[certificate]?.certificates[0]?.fingerprint;
+      return (
+        name === host &&
+        own !== undefined &&
+        file.key?.encrypted !== true &&
+        [files[certificate], files[key]].includes(file) &&
+        dials.some((dial) => dial.to === name && dial.port === port && dial.chain[0]?.fingerprint === own)
+      );
+    }),
+  );
+
+/** The gatherers' text for a folder: there is no content to check. */
+const FOLDER = t`it is a folder`;
+
+type Problem = readonly [id: Verdict['id'], text: string] | undefined;
+
+function findProblem({ host, kind, file }: Placed): Problem {
+  const isCrl = kind === 'crl';
+  if (!file.exists)
+    return [
+      isCrl ? 'crl-not-readable' : 'file-missing',
+      file.target === undefined ? t`does not exist${describePath(file.path)}` : t`is a broken link (${file.target})`,
+    ];
+  if (file.denied !== undefined)
+    return [isCrl ? 'crl-not-readable' : 'file-unreadable', t`cannot be read by the service user: ${file.denied}`];
+  if (file.damage === FOLDER) return [isCrl ? 'crl-not-readable' : 'file-is-directory', t`is a folder`];
+  // For a member this means that our SSH user cannot read the file, for this computer that the client cannot.
+  if (file.unreadable !== undefined && host === CLIENT)
+    return ['file-unreadable', t`cannot be read: ${file.unreadable.replace(/\.$/, '')}`];
+  if (file.unreadable !== undefined || file.form === undefined) return undefined;
+  if (isCrl) return findCrlProblem(file);
+  const isPem = file.form === 'pem' && (file.blocks ?? []).length > 0;
+  if (kind === 'key') return isPem ? findKeyProblem(file) : ['key-not-pem', formatForm(file)];
+  if (isPem) return findCertificateProblem(file, kind);
+  return kind === 'ca'
+    ? ['ca-file-empty', t`${formatForm(file)}, so no certificate is trusted`]
+    : ['certificate-not-pem', formatForm(file)];
+}
+
+function findCrlProblem(file: FileEvidence): Problem {
+  // etcd has no size limit for a list.
+  if (file.crl !== undefined || file.form === 'oversized') return undefined;
+  // DER is the right format here, so its usual explanation ("etcd reads PEM") does not apply.
+  if (file.form === 'der') return ['crl-not-readable', t`is damaged or is not a revocation list`];
+  return ['crl-not-readable', t`holds no revocation list${damageOf(file)}`];
+}
+
+/** Characters that a shell removes, but an environment file keeps. */
+function describePath(path: string): string {
+  if (/["'“”‘’„]/.test(path)) return t`: the path includes the quotation marks`;
+  return / #/.test(path) ? t`: the path includes the text after "#", which is no comment there` : '';
+}
+
+const FORMS: Record<NonNullable<FileEvidence['form']>, string> = {
+  pem: t`has no PEM block that Go can read`,
+  der: t`is binary (DER), not PEM`,
+  pkcs12: t`is a PKCS#12 container, not PEM`,
+  empty: t`is empty`,
+  none: t`is text without a PEM block`,
+  binary: t`is binary, not PEM`,
+  oversized: t`is larger than 1 MB, too large for a certificate or key`,
+};
+const damageOf = ({ damage }: FileEvidence): string => (damage === undefined ? '' : `: ${damage}`);
+const formatForm = (file: FileEvidence): string => `${FORMS[file.form ?? 'none']}${damageOf(file)}`;
+const formatBlocks = ({ blocks = [] }: FileEvidence): string => blocks.map((label) => `"${label}"`).join(', ');
+
+/** Key types for which Go has a TLS signature. */
+const GO_KEYS = /^(?:rsa-\d|ecdsa-p(?:256|384|521)|ed25519)/;
+
+function findKeyProblem(file: FileEvidence): Problem {
+  const { key } = file;
+  if (key === undefined) return ['wrong-file-content', t`is configured as the key but holds ${formatBlocks(file)}`];
+  if (key.encrypted) return ['key-not-parsable', t`is encrypted with a passphrase`];
+  if (key.unread) return undefined;
+  if (key.publicKey === undefined)
+    return ['key-not-parsable', t`holds ${formatBlocks(file)} that cannot be parsed${damageOf(file)}`];
+  if (GO_KEYS.test(key.algorithm ?? 'ed25519')) return undefined;
+  return ['key-kind-unsupported', t`holds a key of the unsupported type ${key.algorithm}`];
+}
+
+/** `openssl x509 -trustout`, and the label of the oldest releases. */
+const OTHER_LABELS = /^(?:TRUSTED|X509) CERTIFICATE$/;
+
+function findCertificateProblem(file: FileEvidence, kind: 'certificate' | 'ca'): Problem {
+  const { blocks = [], certificates, malformed = [] } = file;
+  const isOther = (label: string): boolean => OTHER_LABELS.test(label);
+  // NewCertPool takes every block for a certificate, X509KeyPair skips the others.
+  const hasOwn =
+    kind === 'ca' ? blocks.every((label) => label === 'CERTIFICATE' || isOther(label)) : blocks.includes('CERTIFICATE');
+  if (!hasOwn && kind === 'certificate' && blocks.some(isOther))
+    return [
+      'certificate-not-pem',
+      t`holds ${formatBlocks(file)}, a label that only OpenSSL reads; Go requires "CERTIFICATE"`,
+    ];
+  if (!hasOwn)
+    return [
+      'wrong-file-content',
+      t`is configured as the ${kind === 'ca' ? t`CA file` : t`certificate`} but holds ${formatBlocks(file)}`,
+    ];
+  const [error = 'x509: malformed certificate'] = malformed;
+  if (malformed.length === 0 && certificates.length > 0) return undefined;
+  return ['certificate-malformed', t`holds a certificate that Go cannot parse (${error})${damageOf(file)}`];
+}
+
+const listPairs = ({ client, members }: Evidence): { host: string; certificate: FileEvidence; key: FileEvidence }[] =>
+  [
+    { host: CLIENT, certificate: client?.certificate, key: client?.key },
+    ...members.flatMap(({ name: host, files }) => [
+      { host, certificate: files['server-cert'], key: files['server-key'] },
+      { host, certificate: files['peer-cert'], key: files['peer-key'] },
+    ]),
+  ].flatMap(({ host, certificate, key }) => (certificate && key ? { host, certificate, key } : []));
+
+/** Go compares the key with the first certificate. If a later one of the file matches, the order is wrong. */
+function comparePair(
+  certificate: FileEvidence,
+  { path, key = { encrypted: false }, modifiedAt }: FileEvidence,
+): Problem {
+  const [leaf, ...rest] = certificate.certificates;
+  // Go does not compare keys that it does not support.
+  if (!GO_KEYS.test(key.algorithm ?? '') || key.publicKey === undefined || leaf === undefined) return undefined;
+  if (leaf.publicKey === key.publicKey) return undefined;
+  if (rest.some((each) => each.publicKey === key.publicKey))
+    return [
+      'certificate-order',
+      t`begins with "${leaf.subject}", but the key ${path} matches a later certificate of the same file`,
+    ];
+  // Different write times show that only one of the two was renewed.
+  const { modifiedAt: written } = certificate;
+  const renewal =
+    written === undefined || modifiedAt === undefined || Math.abs(written - modifiedAt) < 60_000
+      ? ''
+      : t`: the certificate was written at ${formatTime(written)}, the key at ${formatTime(modifiedAt)}`;
+  return ['key-mismatch', t`holds "${leaf.subject}", which does not match the key ${path}${renewal}`];
+}

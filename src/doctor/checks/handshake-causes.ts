@@ -1,0 +1,209 @@
+/** Maps the problems of refused handshakes to causes and to the hosts at fault. Pure. */
+
+import { t } from '../../base/language.ts';
+import { getValidity } from '../../pki/expiry.ts';
+import { isValidForHost } from '../../pki/hostname.ts';
+import type { VerifyCode, VerifyProblem } from '../../pki/problems.ts';
+import type { CertificateInfo } from '../../pki/types.ts';
+import type { Verdict } from '../causes/types.ts';
+import type { Evidence } from '../evidence.ts';
+import { formatSide, formatTime, memoize, parseUrl } from '../queries.ts';
+import { formatDuration, getHostClockError, getTrueTime } from './clocks.ts';
+import { isReadByEtcd } from './files.ts';
+import { formatRefusal, type Handshake, locate, simulateHandshakes, verifyHandshake } from './handshakes.ts';
+import { explainUnknownAuthority, type Make } from './unknown-authority.ts';
+
+/** Trust problems: either side may be the wrong one. */
+const TRUST = new Set<Verdict['id']>([
+  'ca-same-name-other-key',
+  'wrong-ca',
+  'self-signed-server',
+  'ca-not-a-ca',
+  'intermediate-missing',
+]);
+
+interface Refusal {
+  handshake: Handshake;
+  sign: Verdict;
+}
+
+/** What refused handshakes show, each with the id of its cause. */
+export const checkHandshakes = memoize((evidence: Evidence): Verdict[] => {
+  const refusals = simulateHandshakes(evidence).flatMap((handshake): Refusal[] => {
+    const signs = handshake.problems.flatMap((problem) => causeOf(evidence, handshake, problem) ?? []);
+    return signs
+      .filter(({ id }, index) => signs.findIndex((each) => each.id === id) === index)
+      .map((sign) => ({ handshake, sign }));
+  });
+  return refusals.map(({ handshake, sign }) => {
+    const alike = refusals.filter((each) => each.sign.id === sign.id);
+    return TRUST.has(sign.id) ? { ...sign, hosts: [blamed(evidence, alike, handshake)] } : sign;
+  });
+});
+
+export const isShownByHandshakes = (evidence: Evidence, ids: readonly Verdict['id'][]): boolean =>
+  checkHandshakes(evidence).some(({ id }) => ids.includes(id));
+
+/**
+ * The side at fault is the one that fails with more of its counterparts, relative to their number; if equal, the one with more
+ * refused handshakes in both directions, else the presenter.
+ */
+function blamed(evidence: Evidence, refusals: readonly Refusal[], { presenter, verifier, port }: Handshake): string {
+  const othersOf = (host: string, handshakes: readonly Handshake[]): number =>
+    new Set(
+      handshakes
+        .filter((each) => each.port === port && (each.presenter === host || each.verifier === host))
+        .map((each) => (each.presenter === host ? each.verifier : each.presenter)),
+    ).size;
+  const failing = refusals.map(({ handshake }) => handshake);
+  const share = (host: string): number =>
+    othersOf(host, failing) / Math.max(1, othersOf(host, simulateHandshakes(evidence)));
+  if (share(presenter) !== share(verifier)) return share(presenter) > share(verifier) ? presenter : verifier;
+  const countRefused = (host: string): number =>
+    failing.filter((each) => each.port === port && (each.presenter === host || each.verifier === host)).length;
+  return countRefused(verifier) > countRefused(presenter) ? verifier : presenter;
+}
+
+function causeOf(evidence: Evidence, handshake: Handshake, problem: VerifyProblem): Verdict | undefined {
+  const { presented, presenter, verifier, port, purpose, trusted, name } = handshake;
+  const make: Make = (id, more = {}) => ({
+    id,
+    hosts: [presenter],
+    text: formatRefusal(handshake, problem),
+    values: {
+      ...locate(presented),
+      host: formatSide(presenter),
+      remote: formatSide(presenter),
+      ...(name !== undefined && { name }),
+    },
+    ...more,
+  });
+  switch (problem.code) {
+    case 'malformed':
+    case 'unhandled-critical-extension':
+      return isReadByEtcd(evidence, presenter, presented.path) ? undefined : make('certificate-malformed');
+    case 'expired':
+    case 'not-yet-valid':
+    case 'ca-expired':
+    case 'ca-not-yet-valid':
+      return dateCause(evidence, handshake, problem.code, make);
+    case 'no-san':
+      return make('certificate-without-san', { text: nameText(handshake, evidence) });
+    case 'name-mismatch':
+      return make(nameCause(handshake), { text: nameText(handshake, evidence) });
+    case 'incompatible-usage':
+      if (isAllowedByLeaf(handshake)) return make('ca-usage-limited', findLimitedCa(handshake));
+      if (purpose === 'server') return make('peer-without-server-auth');
+      return make(port === 'peer' ? 'peer-without-client-auth' : 'client-without-client-auth');
+    case 'issuer-not-ca':
+    case 'issuer-key-usage':
+      return make('ca-not-a-ca', trusted && { values: { file: trusted.path ?? '', host: formatSide(verifier) } });
+    case 'bad-signature':
+      return make('ca-same-name-other-key', { text: [formatRefusal(handshake, problem), ...fingerprints(handshake)] });
+    case 'weak-signature':
+    case 'path-length':
+    case 'name-constraint':
+      return make(problem.code);
+    case 'unknown-authority':
+      return explainUnknownAuthority(evidence, handshake, problem, make);
+    default:
+      return undefined;
+  }
+}
+
+const USAGES = { server: 'serverAuth', client: 'clientAuth' } as const;
+
+const allowsUsage = ({ extendedKeyUsage: usages }: CertificateInfo, purpose: keyof typeof USAGES): boolean =>
+  usages === undefined || usages.includes(USAGES[purpose]) || usages.includes('anyExtendedKeyUsage');
+
+/** Then a CA above it lacks the usage. */
+const isAllowedByLeaf = ({ presented, purpose }: Handshake): boolean =>
+  presented.certificates[0] !== undefined && allowsUsage(presented.certificates[0], purpose);
+
+function findLimitedCa({ presented, trusted, purpose }: Handshake): Partial<Verdict> {
+  const above = (source: Handshake['trusted'], from: number) =>
+    source?.certificates.slice(from).some((each) => !allowsUsage(each, purpose)) ? source : undefined;
+  const place = above(presented, 1) ?? above(trusted, 0);
+  return place === undefined ? {} : { hosts: [place.host], values: { ...locate(place), host: formatSide(place.host) } };
+}
+
+function dateCause(evidence: Evidence, handshake: Handshake, code: VerifyCode, make: Make): Verdict {
+  const { verifier, presented, trusted, now } = handshake;
+  const off = getHostClockError(evidence, verifier);
+  const atTrueTime = off === 0 ? handshake.problems : verifyHandshake(handshake, getTrueTime(evidence));
+  if (!atTrueTime.some((each) => each.code === code)) {
+    return make('clock-wrong', {
+      hosts: [verifier],
+      text: t`The clock of ${formatSide(verifier)} shows ${formatTime(now)}, ${formatDuration(off)} ${off > 0 ? t`ahead` : t`behind`}, so ${presented.label} looks invalid there, although it is valid by the right time.`,
+      values: { host: formatSide(verifier) },
+    });
+  }
+  if (code === 'expired' || code === 'not-yet-valid')
+    return make(code === 'expired' ? 'certificate-expired' : 'certificate-not-yet-valid', {
+      text: t`${presented.label} is valid ${datesOf(presented.certificates[0])}, but the time of ${formatSide(verifier)} is ${formatTime(now)}.`,
+    });
+  const cas = [...(trusted?.certificates ?? []), ...presented.certificates.slice(1)];
+  const bad = cas.find((each) => getValidity(each, now) !== 'valid');
+  const inTrusted = trusted?.certificates.some((each) => each === bad) === true;
+  const place = inTrusted && trusted !== undefined ? trusted : presented;
+  return make(code === 'ca-expired' ? 'ca-expired' : 'certificate-not-yet-valid', {
+    hosts: [place.host],
+    text: t`The CA ${bad?.subject ?? ''} in ${place.label} is valid ${datesOf(bad)}, but the time of ${formatSide(verifier)} is ${formatTime(now)}.`,
+    values: { ...locate(place), host: formatSide(place.host) },
+  });
+}
+
+const datesOf = (certificate: { notBefore: number; notAfter: number } | undefined): string =>
+  certificate === undefined
+    ? t`at another time`
+    : t`from ${formatTime(certificate.notBefore)} to ${formatTime(certificate.notAfter)}`;
+
+function nameCause({ presented, name, port }: Handshake): Verdict['id'] {
+  const [leaf] = presented.certificates;
+  if (leaf?.dnsNames.includes(`${name}.`)) return 'san-trailing-dot';
+  if (leaf?.isCa && presented.certificates.some(({ isCa }) => !isCa)) return 'certificate-order';
+  if (leaf?.isCa && leaf.dnsNames.length + leaf.ipAddresses.length === 0) return 'ca-as-certificate';
+  return port === 'peer' ? 'peer-san-missing' : 'server-san-missing';
+}
+
+function nameText({ presented, name, verifier, presenter }: Handshake, { members }: Evidence): string {
+  const [leaf] = presented.certificates;
+  const names = [...(leaf?.dnsNames ?? []), ...(leaf?.ipAddresses ?? [])];
+  const has =
+    names.length > 0
+      ? t`names ${names.join(', ')}`
+      : t`names no host (only the common name "${leaf?.commonName ?? ''}")`;
+  // A certificate with the names of several members identifies none of them.
+  const owners = members.filter(({ peerUrl = '', clientUrl = '' }) =>
+    [peerUrl, clientUrl].some((url) => leaf !== undefined && isValidForHost(leaf, parseUrl(url)?.host ?? '-')),
+  );
+  const whose =
+    owners.length === 1 && owners[0]?.name !== presenter ? t`: it is the certificate of ${owners[0]?.name}` : '';
+  return t`${presented.label} ${has}${whose}; ${formatSide(verifier)} dials ${name ?? ''}${almost(leaf?.dnsNames ?? [], name ?? '')}.`;
+}
+
+/** Explains a name that looks right but does not count for Go. */
+function almost(dnsNames: readonly string[], name: string): string {
+  const near = dnsNames.find(
+    (each) =>
+      each
+        .replace(/^\w+:\/\//, '')
+        .replace(/:\d+$/, '')
+        .trim() === name,
+  );
+  if (near === undefined) return '';
+  return near === name
+    ? t`, which is in the certificate as a DNS name and not as an address (IP:…, not DNS:…)`
+    : t`; "${near}" does not match it: names in a certificate have no scheme and no port`;
+}
+
+/** The fingerprints and keys of the two CAs of the same name. */
+function fingerprints({ presented, trusted }: Handshake): string[] {
+  const top = presented.certificates.at(-1);
+  const same = trusted?.certificates.find(({ subject }) => subject === top?.issuer);
+  if (top === undefined || same === undefined || trusted === undefined) return [];
+  const signer = top.authorityKeyId === undefined ? '' : t` the key ${top.authorityKeyId} signed ${presented.label};`;
+  return [
+    t`${trusted.label} has the CA "${same.subject}" with ${same.fingerprint};${signer} its own key is ${same.subjectKeyId ?? t`another`}.`,
+  ];
+}

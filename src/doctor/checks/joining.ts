@@ -1,0 +1,86 @@
+/** Members that join, and clusters that wait for them: each counts from the moment it is added. Pure. */
+
+import { t } from '../../base/language.ts';
+import { type Check, ifOthersHealthy, ifQuorumLost, type Remedy } from '../causes/types.ts';
+import { quoteStatement } from '../context/support.ts';
+import { quoteLine } from '../engine/patterns.ts';
+import type { Evidence, LogLine } from '../evidence.ts';
+import { judgeOnce } from '../log/whole-text.ts';
+import { inPastedText } from './helpers.ts';
+
+export const IS_SILENT = /deadline exceeded|timed? ?out|unhealthy|cluster is unavailable/i;
+/** Such a connection has a cause of its own, and a member that joins another one. */
+export const HAS_REASON = /x509|tls: |refused|no such host|no route|denied|flag provided|state[= ]["']?existing/i;
+
+/**
+ * At the first start the log gets one entry for each member, all of term 1. The first leader adds one of a later term (raft,
+ * Bootstrap and becomeLeader).
+ */
+export const NEVER_LED = /\[logterm: 1, index: (?<size>[2-9])\] sent (?:Msg(?:Pre)?Vote|vote) request/;
+
+/** The first of several members: it answers only once more than half of them run. */
+export const hasNeverLed = judgeOnce((lines) => lines.some(({ raw }) => NEVER_LED.test(raw)));
+
+/** A user asks for help, and no error in the text says more than the member list. */
+export const isListAllThereIs = ({ lines, told = [] }: Evidence): boolean =>
+  told.some(({ event }) => event === 'complains' || event === 'asks') &&
+  !lines.some(
+    ({ raw, error, level }) =>
+      error !== '' ||
+      /error|fatal/.test(level ?? '') ||
+      HAS_REASON.test(raw) ||
+      IS_SILENT.test(raw) ||
+      /^Error\b/.test(raw),
+  );
+
+/** Votes are asked of one other member alone, and it never answered. */
+export const isWithoutOnlyOther = judgeOnce((lines: readonly LogLine[]) => {
+  const asked = lines.flatMap(
+    ({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request to ([0-9a-f]{8,16})/.exec(raw)?.[1] ?? [],
+  );
+  const [peer = ''] = asked;
+  const about = lines.filter(({ raw }) => raw.includes(peer));
+  return (
+    asked.length > 0 &&
+    !hasNeverLed(lines) &&
+    asked.every((each) => each === peer) &&
+    (about.some(({ raw }) => /could not connect|detected unhealthy/.test(raw)) ||
+      lines.some(({ raw }) => /\bmember add\b/.test(raw))) &&
+    !about.some(({ raw }) => raw.includes('became active') || raw.includes(`VoteResp from ${peer}`))
+  );
+});
+
+const OF_KUBEADM: Remedy = {
+  instructions: [
+    t`On the host that joined, mend what stopped it (a full disk, a missing image), and let its kubelet start etcd: the manifest is /etc/kubernetes/manifests/etcd.yaml, and needs --initial-cluster-state=existing and both members in --initial-cluster. As soon as it runs there is a leader, and the API server works again.`,
+    ifOthersHealthy(
+      t`Only then it can leave again, if you do not want it: "kubeadm reset" on that host takes it out of etcd.`,
+    ),
+    t`If it cannot run: copy /var/lib/etcd of the first host to another place before anything else. It has the only copy of the data.`,
+    ifQuorumLost(
+      t`Then add --force-new-cluster to the first host’s manifest: it keeps the data, and is a cluster of one. Take the flag out again once it answers.`,
+    ),
+  ],
+  commands: ['sudo crictl ps -a --name etcd', 'sudo cat /etc/kubernetes/manifests/etcd.yaml', 'df -h /var/lib'],
+};
+
+/**
+ * A cluster of one took a second member, which does not run: each needs the other now. Its user tells that the other one was just
+ * added.
+ */
+export const detectJoinedAndGone: Check = inPastedText(({ lines, told = [] }) => {
+  const added = told.find(({ event }) => event === 'member-added');
+  const asking = lines.find(({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request to/.test(raw));
+  if (added === undefined || asking === undefined || !isWithoutOnlyOther(lines)) return [];
+  const isOfKubeadm = lines.some(({ raw }) =>
+    /\bkubeadm\b|\bcontrol[- ]?planes?\b|\bkubelet\b|\/etc\/kubernetes/i.test(raw),
+  );
+  return {
+    title: t`The second member does not run, and a cluster of two needs both`,
+    text: [quoteStatement(added), quoteLine(asking)],
+    lines: lines.filter(
+      ({ raw, isProse }) => isProse !== true && /candidate|Vote|election|could not connect|refused/.test(raw),
+    ),
+    ...(isOfKubeadm && { ...OF_KUBEADM }),
+  };
+});

@@ -1,0 +1,130 @@
+/** Messages that a known fault of etcd’s release explains: data and settings are not to blame. Pure. */
+
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import { isAffected, type KnownFault, listFaultyReleases } from '../../etcd/known-faults.ts';
+import { MESSAGE_FAULTS, type MessageFault } from '../../etcd/known-faults-messages.ts';
+import { KNOWN_FAULTS } from '../../etcd/known-faults-table.ts';
+import { findNewestPatch } from '../../etcd/release-table.ts';
+import { getMinorVersion } from '../../etcd/versions.ts';
+import { ifOthersHealthy, type Observation, type Remedy, type RuleMatch } from '../causes/types.ts';
+import { quoteLine } from '../engine/patterns.ts';
+import type { Evidence, LogLine } from '../evidence.ts';
+import { findMember, memoize } from '../queries.ts';
+import { citeLine } from './helpers.ts';
+import { listBlamedReleases } from './releases.ts';
+import { getEtcdVersion } from './settings.ts';
+
+/** etcd logs its release at each start; "etcd --version" prints the second form. */
+const RELEASE = /"etcd-version\\?": ?\\?"(\d+\.\d+\.\d+)|\betcd Version: (\d+\.\d+\.\d+)/;
+
+/** Release that logged a line: the last one that its log names before, else the measured one, else one that the text names. */
+function findRelease({ host, at, lastAt = at }: LogLine, evidence: Evidence, faults: readonly KnownFault[]) {
+  const logged = evidence.lines.flatMap((line) => {
+    const release = RELEASE.exec(line.raw)?.slice(1).find(Boolean);
+    const isBefore = line.at === undefined || lastAt === undefined || line.at <= lastAt;
+    return release !== undefined && line.host === host && isBefore ? release : [];
+  });
+  const member = findMember(evidence, host ?? '');
+  const own = logged.at(-1) ?? (member && getEtcdVersion(member));
+  const named = evidence.door === 'lines' ? listBlamedReleases(evidence) : [];
+  const release = own ?? named.find((each) => faults.some((fault) => isAffected(fault, each))) ?? named[0];
+  return release === undefined ? undefined : { release, isOwn: own !== undefined };
+}
+
+/** A newer release starts on such data no better. */
+const REPLACE: Remedy = {
+  instructions: [
+    t`Copy the data directory to another place first, and delete nothing in it.`,
+    t`Upgrade the members that still run to {better}: it prevents the fault, and does not repair data that has it.`,
+    ifOthersHealthy(
+      t`Then remove this member, move its data directory away, and add it again: it copies the data from the others.`,
+    ),
+    t`If no majority runs, the copy has a database that is whole (member/snap/db): a new cluster can be made of it.`,
+  ],
+  commands: ['etcdctl endpoint status --cluster -w table'],
+};
+
+/** Faults of any release with this message. */
+const listFaultsOf = ({ raw }: LogLine): KnownFault[] => KNOWN_FAULTS.filter(({ event }) => event?.test(raw));
+
+/** Messages that a known fault of etcd's release explains: nothing is wrong with the data that they complain about. */
+export const detectFaultyRelease = (evidence: Evidence): Observation[] =>
+  evidence.lines.flatMap((line): Observation | [] => {
+    const faults = listFaultsOf(line);
+    const found = faults.length === 0 ? undefined : findRelease(line, evidence, faults);
+    const fault = faults.find((each) => found !== undefined && isAffected(each, found.release));
+    if (found === undefined || fault === undefined) return [];
+    const { release, isOwn } = found;
+    return {
+      ...citeLine(line),
+      title: fault.leavesDamage
+        ? t`A known fault of etcd {release} has left this member’s database behind its log`
+        : t`etcd {release} has a known fault; data and settings are not to blame`,
+      ...(fault.leavesDamage && { ...REPLACE }),
+      text: [t`etcd ${release} has a known fault: ${fault.harm}`, quoteLine(line)],
+      certainty: line.isOwn && isOwn ? 'proved' : 'likely',
+      values: { release, better: findNewestPatch(release) ?? release },
+    };
+  });
+
+/** Releases in which a fault of their own has the same message, if it is unknown which release logged it. */
+export const listSuspects = ({ lines = [] }: Pick<RuleMatch, 'lines'>, evidence: Evidence): string[] =>
+  lines.flatMap((line) => {
+    const faults = listFaultsOf(line).filter(({ leavesDamage }) => leavesDamage !== true);
+    if (faults.length === 0 || findRelease(line, evidence, faults) !== undefined) return [];
+    return faults.flatMap(listFaultyReleases);
+  });
+
+export const doubtRelease = (observation: RuleMatch, evidence: Evidence): RuleMatch =>
+  observation.certainty === 'proved' && listSuspects(observation, evidence).length > 0
+    ? { ...observation, certainty: 'likely' }
+    : observation;
+
+export const listReleases = (evidence: Evidence): string[] =>
+  unique([...listBlamedReleases(evidence), ...evidence.members.flatMap((member) => getEtcdVersion(member) ?? [])]);
+
+/** The newest release of the same minor version, else the first one without the fault. */
+function findBetter({ affected }: MessageFault, release: string | undefined): string {
+  const [minor = '', [, mended] = [0, undefined]] =
+    Object.entries(affected).find(([each]) => release !== undefined && each === getMinorVersion(release)) ??
+    Object.entries(affected).at(-1) ??
+    [];
+  return findNewestPatch(`${minor}.0`) ?? (mended === undefined ? t`a later minor version` : `${minor}.${mended}`);
+}
+
+/** A crash prints its reason first, and the function that has the fault below. */
+export const CRASH = /\b(?:panic|fatal error): |\[signal SIG/;
+
+function findEvents({ event, beside, unless }: MessageFault, lines: readonly LogLine[]): LogLine[] {
+  const has = (pattern: RegExp | undefined): boolean =>
+    pattern !== undefined && lines.some(({ raw }) => pattern.test(raw));
+  const events = lines.filter(({ raw }) => event.test(raw));
+  if (events.length === 0 || has(unless) || (beside !== undefined && !has(beside))) return [];
+  return unique([...lines.filter(({ raw }) => CRASH.test(raw)), ...events]);
+}
+
+/** Errors and crashes that a fault of the release itself explains, by their words and the releases that the text names. */
+export const detectMessageFault = memoize((evidence: Evidence) =>
+  MESSAGE_FAULTS.flatMap((fault): Observation | [] => {
+    const lines = findEvents(fault, evidence.lines);
+    const [first] = lines;
+    if (first === undefined) return [];
+    const known = listReleases(evidence);
+    const release = known.find((each) => isAffected(fault, each));
+    if (release === undefined && (known.length > 0 || fault.isUnique !== true)) return [];
+    const isMended = Object.values(fault.affected).some(([, mended]) => mended !== undefined);
+    const named = release ?? (isMended ? listFaultyReleases(fault).join(', ') : undefined);
+    return {
+      ...(release !== undefined && { title: t`etcd {release} has a known fault; data and settings are not to blame` }),
+      text: [
+        named === undefined ? t`A fault of etcd itself: ${fault.harm}` : t`A fault of etcd ${named}: ${fault.harm}`,
+        quoteLine(first),
+      ],
+      hosts: first.host === undefined ? [] : [first.host],
+      values: { release: named ?? '', better: findBetter(fault, release) },
+      lines,
+      instructions: fault.steps,
+    };
+  }),
+);

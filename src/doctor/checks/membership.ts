@@ -1,0 +1,197 @@
+/** Cluster membership: IDs, lists, tokens and data directories. Pure. */
+
+import { formatCount } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { findListed, formatMemberId, normalizeUrl } from '../../etcd/members.ts';
+import { normalizeIp } from '../../pki/ip.ts';
+import type { CauseId } from '../causes/ids.ts';
+import type { Verdict } from '../causes/types.ts';
+import type { Evidence, MemberEvidence } from '../evidence.ts';
+import {
+  findSetting,
+  formatSetting,
+  getMemberList,
+  getSettingUrls,
+  getSettingValue,
+  hasKnownSettings,
+  isFlagOn,
+  isInitialised,
+  isIpAddress,
+  isLoopback,
+  isReachableAt,
+  memoize,
+  parseInitialCluster,
+  parseUrl,
+  splitList,
+} from '../queries.ts';
+
+/** Compares each member's settings and state with the cluster's member list. */
+export const checkMembers = memoize((evidence: Evidence): Verdict[] =>
+  evidence.members.flatMap((member) =>
+    [
+      isNew(member) ? checkNewMember(member, evidence) : undefined,
+      checkRemoval(member, evidence),
+      checkSplit(member, evidence),
+      checkPeerUrl(member, evidence),
+      checkLearner(member, evidence),
+    ].flatMap((found): Verdict | [] => {
+      const [id, text] = found ?? [];
+      if (id === undefined || text === undefined) return [];
+      return { id, text, hosts: [member.name], values: { name: getSettingValue(member, 'name') || member.name } };
+    }),
+  ),
+);
+
+type Found = readonly [id: CauseId, text: string] | undefined;
+
+/** etcd reads the initial-… settings only at its first start (embed.StartEtcd, isMemberInitialized). */
+export const isNew = (member: MemberEvidence): boolean =>
+  // A member that serves had data, even if its directory is empty now.
+  hasKnownSettings(member) && isInitialised(member) === false && member.sample?.healthy !== true;
+
+export const isJoining = (member: MemberEvidence): boolean =>
+  getSettingValue(member, 'initial-cluster-state') === 'existing';
+
+export const formatNames = (members: readonly MemberEvidence[]): string => members.map(({ name }) => name).join(', ');
+
+export const clusterIdOf = ({ dials }: Evidence, { name, sample }: MemberEvidence): string | undefined =>
+  dials.find(({ to, etcd }) => to === name && etcd?.clusterId !== undefined)?.etcd?.clusterId ??
+  (sample?.clusterId === undefined ? undefined : formatMemberId(sample.clusterId));
+
+/** What is wrong in a new member's own list: etcd checks that before it asks the others. */
+function checkInitialCluster(member: MemberEvidence, advertised: readonly string[]): string | undefined {
+  const own = getSettingValue(member, 'name');
+  const pairs = parseInitialCluster(member).map(({ name, url }) => ({ name, url: normalizeUrl(url) }));
+  if (own === '' || pairs.length === 0) return undefined;
+  // etcd treats a space after a comma as part of the name.
+  const isBlank = getSettingValue(member, 'initial-cluster')
+    .split(',')
+    .some((pair) => /^\s/.test(pair) && pair.trim().startsWith(`${own}=`));
+  const listed = pairs.flatMap(({ name, url }) => (name === own ? url : []));
+  if (listed.length === 0 || isBlank) {
+    const has = isBlank
+      ? t`", ${own}": the space counts as part of the name`
+      : pairs.map(({ name }) => name).join(', ');
+    return t`${member.name} has --name=${own}; --initial-cluster has ${has}.`;
+  }
+  const twice = pairs.find(({ url }, index) => pairs.findIndex((each) => each.url === url) < index)?.url;
+  if (twice !== undefined) return t`--initial-cluster of ${member.name} has ${twice} twice.`;
+  // etcd resolves names before it compares them; the results are not known here.
+  const hasNames = [...listed, ...advertised].some((url) => !isIpAddress(parseUrl(url)?.host ?? ''));
+  const comparable = (urls: readonly string[]): string =>
+    urls
+      .map((url) => (hasNames ? `${parseUrl(url)?.scheme}:${parseUrl(url)?.port}` : url))
+      .toSorted()
+      .join(',');
+  if (advertised.length === 0 || comparable(listed) === comparable(advertised)) return undefined;
+  return t`${member.name} has --initial-advertise-peer-urls=${advertised.join(',')}; --initial-cluster has ${listed.join(',')} for it.`;
+}
+
+export function checkNewMember(member: MemberEvidence, evidence: Evidence): Found {
+  const { name } = member;
+  const own = splitList(getSettingValue(member, 'initial-advertise-peer-urls')).map(normalizeUrl);
+  const wrong = checkInitialCluster(member, own);
+  if (wrong !== undefined) return ['initial-cluster-mismatch', wrong];
+  const list = getMemberList(evidence);
+  if (list.length === 0 || own.length === 0) return undefined;
+  const entry = findListed(list, { ...member, peerUrl: own[0] ?? '' });
+  if (entry === undefined)
+    return isJoining(member)
+      ? ['member-not-added', t`The cluster’s member list has no peer URL ${own.join(', ')}: ${name} was not added.`]
+      : undefined;
+  if (!entry.peerUrls.some((url) => own.includes(normalizeUrl(url))))
+    return [
+      'peer-url-not-registered',
+      t`${name} starts with the peer URL ${own.join(', ')}, but the member list has ${entry.peerUrls.join(', ')} for it.`,
+    ];
+  const wanted = parseInitialCluster(member).length;
+  if (isJoining(member))
+    return wanted === list.length || wanted === 0
+      ? undefined
+      : [
+          'member-not-added',
+          t`--initial-cluster of ${name} lists ${formatCount(wanted, 'member')}, but the cluster has ${list.length}.`,
+        ];
+  // A member that never started has no client URLs in the list (etcdserver, isMemberBootstrapped).
+  if (entry.clientUrls.length === 0) return undefined;
+  return [
+    'already-bootstrapped',
+    t`The cluster lists ${name} (${formatMemberId(entry.id)}) as started, but its data directory ${member.dataDir?.path} is empty, and it starts with --initial-cluster-state=${getSettingValue(member, 'initial-cluster-state')}.`,
+  ];
+}
+
+/** The member has data, but no other member lists it. */
+function checkRemoval(member: MemberEvidence, evidence: Evidence): Found {
+  const others = evidence.members.filter(
+    (each) => each !== member && each.memberList !== undefined && clusterIdOf(evidence, each) !== undefined,
+  );
+  const own = clusterIdOf(evidence, member);
+  if (isInitialised(member) !== true || others.length === 0) return undefined;
+  // A member of another cluster was never in that list: its cluster ID or its initial members show that.
+  if (own !== undefined && others.every((each) => clusterIdOf(evidence, each) !== own)) return undefined;
+  const entries = others.flatMap(({ memberList = [] }) => memberList);
+  const begunWith = parseInitialCluster(member).map(({ url }) => normalizeUrl(url));
+  const isOther = !entries.some(({ peerUrls }) => peerUrls.some((url) => begunWith.includes(normalizeUrl(url))));
+  if ((begunWith.length > 0 && isOther) || findListed(entries, member) !== undefined) return undefined;
+  return [
+    'member-removed',
+    t`${member.name} has a member’s data in ${member.dataDir?.path}, but is not in the member list of ${others[0]?.name}.`,
+  ];
+}
+
+/**
+ * A member leads a cluster of its own and dropped the others, which still count on it. Members that dial one started with
+ * --force-new-cluster are told that they were removed, and stop.
+ */
+function checkSplit(member: MemberEvidence, { members }: Evidence): Found {
+  const { name, sample, memberList } = member;
+  if (sample?.healthy !== true || memberList === undefined) return undefined;
+  const flag = isFlagOn(member, 'force-new-cluster') ? findSetting(member, 'force-new-cluster') : undefined;
+  // Both are healthy and have the same cluster ID. Data of another cluster is another cause.
+  const isSame = ({ sample: other }: MemberEvidence) => other?.healthy === true && other.clusterId === sample.clusterId;
+  const forgotten = members.filter(
+    (other) =>
+      other !== member &&
+      findListed(memberList, other) === undefined &&
+      (flag !== undefined || (isSame(other) && findListed(other.memberList ?? [], member) !== undefined)),
+  );
+  if (forgotten.length === 0) return undefined;
+  const why = flag ? t`: it was started with ${formatSetting(flag)}` : t`, where it is still listed as a member`;
+  return [
+    'cluster-split',
+    t`${name} leads a cluster of its own (${memberList.map((each) => each.name).join(', ')}) without ${formatNames(forgotten)}${why}.`,
+  ];
+}
+
+/** A member moved without updating the cluster: the member list keeps the old peer URL, whatever its settings are now. */
+function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Found {
+  const { name, addresses, container } = member;
+  const entry = getMemberList(evidence).find((each) => each.name === name);
+  const listed = (entry?.peerUrls ?? []).flatMap((url) => parseUrl(url) ?? []);
+  const listening = getSettingUrls(member, 'listen-peer-urls');
+  const advertised = getSettingUrls(member, 'initial-advertise-peer-urls').map(({ url }) => normalizeUrl(url));
+  const isHealthy = evidence.members.some(({ sample }) => sample?.healthy === true);
+  // A proxy may forward from any address. If the settings match the list, they are not the cause.
+  if (!isHealthy || isInitialised(member) !== true || listening.length === 0 || container?.network) return undefined;
+  const isOwn = (host: string): boolean =>
+    addresses.length === 0 || isLoopback(host) || addresses.some((each) => normalizeIp(each) === host);
+  const isThere = listed.some(
+    ({ url, host, port }) =>
+      !isIpAddress(host) ||
+      advertised.includes(normalizeUrl(url)) ||
+      listening.some((each) => each.port === port && isReachableAt(each.host, host) && isOwn(host)),
+  );
+  if (isThere || listed.length === 0) return undefined;
+  return [
+    'peer-url-not-registered',
+    t`The member list has ${listed.map(({ url }) => url).join(', ')} for ${name}, but it now listens at ${listening.map(({ url }) => url).join(', ')}.`,
+  ];
+}
+
+/** A learner is a problem only if it is the only endpoint: next to voting members clients use those. */
+function checkLearner({ name, sample }: MemberEvidence, { door, members }: Evidence): Found {
+  const alone = door === 'endpoints' && members.every((each) => each.sample?.isLearner === true);
+  if (sample?.isLearner !== true || !(alone || !sample.healthy)) return undefined;
+  const text = t`${name} is a learner: it refuses linearizable reads and writes until it is promoted.`;
+  return ['learner', alone ? t`${text} No other member is an endpoint here.` : text];
+}

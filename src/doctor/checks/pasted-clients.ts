@@ -1,0 +1,167 @@
+/** What a pasted text shows about a client: its files, its settings and the answers that it got. */
+
+import { groupBy } from '../../base/group.ts';
+import { t } from '../../base/language.ts';
+import type { CauseId } from '../causes/ids.ts';
+import type { Remedy, Verdict } from '../causes/types.ts';
+import { quoteLine } from '../engine/patterns.ts';
+import type { Evidence, LogLine } from '../evidence.ts';
+import { listTyped } from '../log/typed-command.ts';
+import type { Printed } from '../printed/types.ts';
+import { memoize } from '../queries.ts';
+import { checkPlannedCertificates } from './printed-certificates.ts';
+
+type Outcome = NonNullable<Printed['outcome']>;
+
+const ASK_EACH = t`Ask each member by itself, with the same command and one endpoint: the answers show which one differs.`;
+
+const CASES: Readonly<Record<Exclude<Outcome, 'answered'>, { id: CauseId; title: string } & Remedy>> = {
+  denied: {
+    id: 'auth-permission-denied',
+    title: t`The members do not agree on users and rights: the same request is refused only sometimes`,
+    instructions: [
+      ASK_EACH,
+      t`Name, password and role are right, since some members accept them. Restart the member that refuses: it reads its users again.`,
+      t`Members of etcd before 3.4.22 and 3.5.6 can lose step with each other in this. Update all of them to the newest patch release.`,
+    ],
+    commands: ['etcdctl --endpoints=ENDPOINT member list', 'etcd --version'],
+  },
+  empty: {
+    id: 'endpoints-of-several-clusters',
+    title: t`The endpoints give different answers to the same request`,
+    instructions: [
+      ASK_EACH,
+      t`One with another list of members belongs to another cluster: take it out of the endpoints. If all lists are the same, compare the revisions: a member that stays behind has a fault of its own.`,
+    ],
+    commands: ['etcdctl --endpoints=ENDPOINT member list', 'etcdctl endpoint status --cluster -w table'],
+  },
+  failed: {
+    id: 'member-down',
+    title: t`One of the endpoints does not answer: the same request fails only sometimes`,
+    instructions: [ASK_EACH, t`On the host of that member the last lines of etcd’s log have the reason.`],
+    commands: ['etcdctl endpoint health --cluster', ({ log }) => log()],
+  },
+};
+
+/** A single change may be a repair or a new fault. */
+const changesBack = (outcomes: readonly Outcome[]): boolean =>
+  outcomes.filter((each, index) => index > 0 && each !== outcomes[index - 1]).length > 1;
+
+/** One command that is run again and again, and ends differently: it asks another member each time. */
+function detectChangingAnswers({ printed = [], lines }: Evidence): Verdict | [] {
+  const asked = printed.filter(({ outcome }) => outcome !== undefined);
+  const groups = groupBy(asked, ({ command, host = '' }) => `${host} ${command}`);
+  for (const runs of groups.values()) {
+    const outcomes = runs.flatMap(({ outcome }) => outcome ?? []);
+    const other = outcomes.find((each) => each !== 'answered');
+    if (other === undefined || !outcomes.includes('answered') || !changesBack(outcomes)) continue;
+    const found = CASES[other];
+    const command = runs[0]?.command ?? '';
+    const good = outcomes.filter((each) => each === 'answered').length;
+    return {
+      ...found,
+      text: [t`"${command}" was run ${outcomes.length} times, and had an answer ${good} times.`],
+      lines: lines.filter(({ raw }) => /denied|credentials|^Error\b/i.test(raw)),
+    };
+  }
+  return [];
+}
+
+/** The file that was given, and the one of etcd beside it. */
+const FOREIGN: readonly (readonly [given: RegExp, own: (folder: string) => string])[] = [
+  [/(?<folder>\/\S*\/kubernetes\/pki)\/ca\.(?:crt|pem)/, (folder) => `${folder}/etcd/ca.crt`],
+  [/(?<folder>\/var\/lib\/minikube\/certs)\/ca\.crt/, (folder) => `${folder}/etcd/ca.crt`],
+  [
+    /(?<folder>\/var\/lib\/rancher\/(?:k3s|rke2)\/server\/tls)\/(?:server|client)-ca\.crt/,
+    (folder) => `${folder}/etcd/server-ca.crt`,
+  ],
+  [/(?<folder>\/var\/lib\/k0s\/pki)\/ca\.crt/, (folder) => `${folder}/etcd/ca.crt`],
+];
+const GIVES_CA =
+  /(?:--(?:etcd-)?ca-?(?:cert|file)|ETCDCTL_CA(?:CERT|_FILE)|\bcacert|etcd_?ca\w*)["']?[= :]+["']?(?<path>\/\S+)/i;
+const UNKNOWN = /certificate signed by unknown authority|unable to get local issuer|certificate verify failed/;
+
+/** Files of another CA that stand beside those of etcd: Kubernetes has a CA of its own for the API. */
+function detectForeignCa({ door, lines }: Evidence): Verdict | [] {
+  const refused = lines.filter(
+    ({ raw, side, program }) => program !== 'etcd' && side !== 'acceptor' && UNKNOWN.test(raw) && !/:6443\b/.test(raw),
+  );
+  const given = lines.flatMap((line) => {
+    const path = line.isProse === true ? undefined : GIVES_CA.exec(line.raw)?.groups?.path?.replace(/["',]+$/, '');
+    return path === undefined ? [] : { line, path };
+  });
+  for (const { line, path } of given)
+    for (const [pattern, own] of FOREIGN) {
+      const folder = pattern.exec(path)?.groups?.folder;
+      if (folder === undefined || refused.length === 0 || door !== 'lines') continue;
+      return {
+        id: 'wrong-ca',
+        title: t`The client was given the CA of Kubernetes, and etcd has another one`,
+        text: [quoteLine(line), ...refused.slice(0, 2).map(quoteLine)],
+        lines: refused,
+        values: { given: path, own: own(folder) },
+        instructions: [
+          t`{given} is the CA of the API of Kubernetes. etcd’s certificates have a CA of their own: give the client {own} in its place.`,
+          t`For an etcd outside of the cluster take the CA file that its hosts have (--trusted-ca-file). The client’s certificate has to come from that CA, too.`,
+        ],
+        commands: ['openssl x509 -in {own} -noout -subject -fingerprint -sha256'],
+      };
+    }
+  return [];
+}
+
+/** Only that etcdctl prints these. */
+const REFUSED =
+  /(?:client: etcd cluster is unavailable or misconfigured|cluster may be unhealthy|error #\d+: |failed to check the health of member).*?(?<unknown>x509: certificate signed by unknown authority(?! \(p))|(?:client: etcd cluster|error #\d+: |failed to check the health of member).*?(?<refused>remote error: tls: (?:bad certificate|certificate required))/;
+const CA = /--ca-file\b|ETCDCTL_CA_FILE=/;
+const CERTIFICATE = /--cert-file\b|ETCDCTL_CERT_FILE=/;
+/** It ignores them. */
+const TODAYS = /--cacert\b|ETCDCTL_CACERT=|ETCDCTL_CERT=/;
+
+/** An etcdctl that speaks API 2 has other flags and variables for its files, and knows none of today's. */
+function detectOldEtcdctl({ door, lines }: Evidence): Verdict | [] {
+  const find = (kind: 'unknown' | 'refused'): LogLine[] =>
+    lines.filter(({ raw, program }) => program !== 'etcd' && REFUSED.exec(raw)?.groups?.[kind] !== undefined);
+  const typed = lines.filter(({ isProse }) => isProse !== true);
+  const has = (pattern: RegExp): boolean => typed.some(({ raw }) => pattern.test(raw));
+  const [id, refused, isGiven] = has(CA)
+    ? (['client-without-certificate', find('refused'), has(CERTIFICATE)] as const)
+    : (['client-without-ca', find('unknown'), false] as const);
+  if (door !== 'lines' || refused.length === 0 || isGiven) return [];
+  const isOfToday = has(TODAYS);
+  return {
+    id,
+    title:
+      id === 'client-without-ca'
+        ? t`etcdctl was not given the CA of the cluster`
+        : t`etcdctl was given no certificate of its own, and etcd requires one`,
+    text: [
+      ...(isOfToday ? [t`This etcdctl speaks API 2 and ignores --cacert and ETCDCTL_CACERT.`] : []),
+      ...refused.slice(0, 2).map(quoteLine),
+    ],
+    // Without the command it may have been given the file, but a wrong one.
+    ...(listTyped(typed).length > 0 ? { lines: refused } : { certainty: 'possible' as const }),
+    instructions: [
+      t`The cluster itself need not have a fault. This etcdctl speaks API 2, as its error shows: there the files are --ca-file, --cert-file and --key-file, or ETCDCTL_CA_FILE, ETCDCTL_CERT_FILE and ETCDCTL_KEY_FILE.`,
+      t`Better use API 3, which has the keys of today’s programs: with ETCDCTL_API=3 the flags are --cacert, --cert and --key.`,
+    ],
+    commands: [
+      'etcdctl --ca-file=CA --cert-file=CERTIFICATE --key-file=KEY cluster-health',
+      'ETCDCTL_API=3 etcdctl --cacert=CA --cert=CERTIFICATE --key=KEY endpoint health',
+    ],
+  };
+}
+
+/** Each says more than the one after it, which then has nothing to add. */
+const RULES: readonly ((evidence: Evidence) => Verdict | Verdict[])[] = [
+  detectChangingAnswers,
+  detectForeignCa,
+  detectOldEtcdctl,
+  checkPlannedCertificates,
+];
+
+export const checkPastedClients = memoize((evidence): Verdict[] =>
+  evidence.door === 'lines'
+    ? (RULES.map((rule) => [rule(evidence)].flat()).find(({ length }) => length > 0) ?? [])
+    : [],
+);

@@ -1,0 +1,211 @@
+/** Certificates in a pasted text, and what they are made from, compared with the refusals that it reports. Pure. */
+
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import { isValidForHost } from '../../pki/hostname.ts';
+import type { CauseId } from '../causes/ids.ts';
+import type { Check, Verdict } from '../causes/types.ts';
+import { quoteLine } from '../engine/patterns.ts';
+import type { Evidence, LogLine } from '../evidence.ts';
+import { listFacts } from '../printed/later.ts';
+import type { PlannedCertificate, PrintedCertificate } from '../printed/types.ts';
+import { isIpAddress, isLoopback, isWildcardAddress, memoize } from '../queries.ts';
+
+export const listCertificates = memoize(({ printed = [] }: Evidence): PrintedCertificate[] =>
+  listFacts(printed, 'certificates').flatMap(({ fact }) => fact),
+);
+
+export const isIssuer = ({ subject, isCa }: PrintedCertificate, all: readonly PrintedCertificate[]): boolean =>
+  isCa === true || (subject !== undefined && all.some((each) => each.issuer === subject && each.subject !== subject));
+
+export const listLeaves = (evidence: Evidence): PrintedCertificate[] => {
+  const all = listCertificates(evidence);
+  return all.filter((each) => !isIssuer(each, all));
+};
+
+export const describeCertificate = ({ path, subject }: PrintedCertificate): string =>
+  path ?? subject ?? t`the certificate`;
+
+/** For commands, which need a path. */
+export const nameFile = ({ path }: PrintedCertificate): Record<string, string> =>
+  path === undefined ? {} : { file: path };
+
+/** Whether the text has nothing but certificates. */
+export const isShownAlone = ({ lines }: Evidence): boolean =>
+  !lines.some(({ error, raw }) => error !== '' || /\bx509: |\btls: /.test(raw));
+
+export const allowsUsage = ({ usages = [] }: PrintedCertificate, usage: string): boolean =>
+  usages.length === 0 || usages.includes(usage) || usages.includes('anyExtendedKeyUsage');
+
+/** One end refused the other's certificate, and the line does not say why. */
+const VAGUE =
+  /remote error: tls: (?:bad certificate|unknown certificate)|certificate verify failed$|^(?:EOF|context deadline exceeded)$/;
+export const listVagueRefusals = ({ lines }: Evidence): LogLine[] =>
+  lines.some(({ error }) => error.startsWith('x509: ')) ? [] : lines.filter(({ error }) => VAGUE.test(error));
+
+/** @param port whose certificates are meant: those that clients see, or those that members show each other */
+export const detectPrintedNameMissing =
+  (port: 'client' | 'peer'): Check =>
+  (evidence) => {
+    const [leaf, ...others] = listLeaves(evidence);
+    const names = leaf?.names;
+    const refused = listVagueRefusals(evidence).filter(
+      (line) => line.side === 'dialler' && (line.port === 'peer') === (port === 'peer'),
+    );
+    const dialled = refused.flatMap(({ remote = '' }) => (remote === '' || isLoopback(remote) ? [] : remote));
+    const [first] = dialled;
+    // With several certificates it is open which one was presented.
+    if (leaf === undefined || names === undefined || others.length > 0 || first === undefined) return [];
+    if (dialled.some((host) => isValidForHost(names, host))) return [];
+    const has = [...names.dnsNames, ...names.ipAddresses];
+    return [
+      {
+        text: [
+          t`${first} is dialled; ${describeCertificate(leaf)} names ${has.length === 0 ? t`no host` : formatList(has)}.`,
+          ...refused.map(quoteLine),
+        ],
+        hosts: [first],
+        values: { name: first, ...(leaf.path !== undefined && { file: leaf.path }) },
+        lines: refused,
+      },
+    ];
+  };
+
+const BAD = /remote error: tls: (?:bad certificate|unknown certificate$)/;
+const OF_PEERS = /(?<!reset by )\bpeers?\b|^prober |rafthttp/i;
+const TIMED_OUT = /deadline exceeded|is unhealthy/;
+
+type Tool = PlannedCertificate['tool'];
+
+const ADD_USAGE: Readonly<Record<Tool, string>> = {
+  cfssl: t`In the file of -config give the profile {profile} both usages, "server auth" and "client auth". Then make the certificates again with it, copy them to their members, and restart etcd.`,
+  openssl: t`Write extendedKeyUsage = serverAuth, clientAuth into the section {profile}. Then sign the certificates again, copy them to their members, and restart etcd.`,
+  'cert-manager': t`Add "client auth" and "server auth" to the usages of the Certificate {profile}. cert-manager then issues it again; restart the pods of etcd.`,
+  'easy-rsa': t`Make the certificates again with "easyrsa build-serverClient-full", which gives both usages, copy them to their members, and restart etcd.`,
+};
+const ADD_NAME: Readonly<Record<Tool, string>> = {
+  cfssl: t`Add {name} to "hosts" of the request, and make the certificate again. The CA stays as it is.`,
+  openssl: t`Add {name} to subjectAltName (IP.5 = ADDRESS, DNS.5 = NAME), and sign the certificate again. The CA stays as it is.`,
+  'cert-manager': t`Add {name} to dnsNames, or to ipAddresses, of the Certificate {profile}. cert-manager then issues it again.`,
+  'easy-rsa': t`Make the certificate again with --subject-alt-name=IP:ADDRESS,DNS:NAME that has {name}, too. The CA stays as it is.`,
+};
+
+/** Refusals without a reason; [] if another line names one. */
+const listRefusals = ({ door, lines }: Evidence): LogLine[] =>
+  door !== 'lines' || lines.some(({ raw, isProse }) => isProse !== true && /\bx509: /.test(raw))
+    ? []
+    : lines.filter(({ raw }) => BAD.test(raw));
+
+const isForClients = ({ name }: PlannedCertificate): boolean => /client/i.test(name) && !/server|peer/i.test(name);
+
+/** The certificate that members use for a purpose: the one that is named after it, else any that is not for clients alone. */
+function findUsed(planned: readonly PlannedCertificate[], purpose: RegExp): PlannedCertificate | undefined {
+  const withUsages = planned.filter(({ usages }) => usages !== undefined);
+  return withUsages.find(({ name }) => purpose.test(name)) ?? withUsages.find((each) => !isForClients(each));
+}
+
+const withoutUsage = (id: CauseId, used: PlannedCertificate, usage: string, lines: readonly LogLine[]): Verdict => ({
+  id,
+  title:
+    id === 'server-without-client-auth'
+      ? t`The server certificate is made without the usage "client auth", and etcd also presents it to itself`
+      : t`The certificate of the members is made without the usage "${usage}", which they need, too`,
+  text: [t`${used.name} gives only ${formatList(used.usages ?? [])}.`, ...lines.slice(0, 2).map(quoteLine)],
+  lines,
+  values: { profile: used.name },
+  instructions: [
+    ADD_USAGE[used.tool],
+    ...(id === 'server-without-client-auth'
+      ? [t`Until then the cluster works for clients with gRPC; requests in JSON and the log lines are what fails.`]
+      : []),
+  ],
+  commands: ['openssl x509 -in CERTIFICATE-FILE -noout -ext extendedKeyUsage'],
+});
+
+function checkUsages(planned: readonly PlannedCertificate[], refused: readonly LogLine[]): Verdict[] {
+  // Who accepts a connection was refused as a server, who dials as a client.
+  const [asServer, asClient] = [true, false].map((isServer) =>
+    refused.filter(({ side }) => (side === 'acceptor') === isServer),
+  );
+  const ofPeers = (asClient ?? []).filter(({ port, message }) => port === 'peer' || OF_PEERS.test(message));
+  const others = (asClient ?? []).filter((line) => !ofPeers.includes(line) && line.program !== 'etcdctl');
+  const lacks = (used: PlannedCertificate | undefined, usage: string): used is PlannedCertificate =>
+    used?.usages !== undefined && !used.usages.includes(usage);
+  const [peer, server] = [findUsed(planned, /peer|member/i), findUsed(planned, /server/i)];
+  if (ofPeers.length > 0 && lacks(peer, 'clientAuth'))
+    return [withoutUsage('peer-without-client-auth', peer, 'client auth', asClient ?? [])];
+  if (others.length > 0 && lacks(server, 'clientAuth'))
+    return [withoutUsage('server-without-client-auth', server, 'client auth', others)];
+  const [only, ...more] = planned.filter(({ usages }) => usages !== undefined);
+  return asServer !== undefined && asServer.length > 0 && more.length === 0 && lacks(only, 'serverAuth')
+    ? [withoutUsage('peer-without-client-auth', only, 'server auth', asServer)]
+    : [];
+}
+
+const ADDRESS = /(?<![\w.:/-])\d{1,3}(?:\.\d{1,3}){3}(?!\.?\w|\/\d)/g;
+const OF_MEMBER = /\b(?:node|member|server|host|machine|etcd)s?\b/i;
+
+/** Hosts that are dialled as members: in URLs of etcd's ports, and in sentences about members. */
+function listMembers({ lines }: Evidence): string[] {
+  const hosts = lines.flatMap(({ raw, isProse }) => [
+    ...[...raw.matchAll(/https:\/\/([\w.-]+):23(?:79|80)\b/g)].map(([, host = '']) => host),
+    ...(isProse === true && OF_MEMBER.test(raw) ? (raw.match(ADDRESS) ?? []) : []),
+  ]);
+  return unique(hosts).filter((host) => !isLoopback(host) && !isWildcardAddress(host));
+}
+
+function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence): Verdict | [] {
+  const named = planned.filter((each) => each.names !== undefined && !isForClients(each));
+  const refused = listRefusals(evidence).filter(({ side, message }) => side === 'acceptor' || OF_PEERS.test(message));
+  const timedOut = evidence.lines.filter(({ raw, program }) => program === 'etcdctl' && TIMED_OUT.test(raw));
+  const hasReason = evidence.lines.some(({ error }) => /\b(?:x509|tls): |refused|no such host/.test(error));
+  const lines = refused.length > 0 ? refused : hasReason ? [] : timedOut;
+  const [first] = named;
+  if (first === undefined || lines.length === 0) return [];
+  const isNamed = (host: string): boolean => named.some(({ names }) => names && isValidForHost(names, host));
+  const members = listMembers(evidence);
+  const missing = members.filter((host) => !isNamed(host));
+  const isEmpty = named.every(({ names }) => names && names.dnsNames.length + names.ipAddresses.length === 0);
+  // Names alone may be those of other hosts, which have certificates of their own.
+  const isOfSeveral = (first.names?.ipAddresses ?? []).filter((each) => !isLoopback(each)).length > 1;
+  const [name] = isEmpty
+    ? [members.length > 0 ? formatList(members) : '']
+    : isOfSeveral
+      ? missing.filter(isIpAddress)
+      : [];
+  if (name === undefined) return [];
+  return {
+    id: isEmpty
+      ? 'certificate-without-san'
+      : refused.some(({ port }) => port !== 'client')
+        ? 'peer-san-missing'
+        : 'server-san-missing',
+    title: isEmpty
+      ? t`The certificate is made without any name or address, so no client accepts it`
+      : t`The certificate is made for other addresses, and not for {name}`,
+    text: [
+      isEmpty
+        ? t`What ${first.name} is made from puts no subject alternative name into it.`
+        : t`${first.name} is made for ${formatList([...(first.names?.dnsNames ?? []), ...(first.names?.ipAddresses ?? [])])}.`,
+      ...lines.slice(0, 2).map(quoteLine),
+    ],
+    lines,
+    values: { profile: first.name, ...(name !== '' && { name }) },
+    instructions: [
+      isEmpty && first.tool === 'openssl'
+        ? t`Sign the request again, and name the file with the names there, too: "openssl x509 -req" takes none from the request unless it has -extfile and -extensions (from openssl 3 on also -copy_extensions copy).`
+        : ADD_NAME[first.tool],
+      t`Put the certificate in place on the member. etcd reads it again at the next connection.`,
+    ],
+    commands: ['openssl x509 -in CERTIFICATE-FILE -noout -ext subjectAltName'],
+  };
+}
+
+/** What certificates were made from, compared with refusals that give no reason: one end says "bad certificate" and no more. */
+export function checkPlannedCertificates(evidence: Evidence): Verdict | Verdict[] {
+  const planned = listFacts(evidence.printed ?? [], 'planned').flatMap(({ fact }) => fact);
+  if (planned.length === 0) return [];
+  const usages = checkUsages(planned, listRefusals(evidence));
+  return usages.length > 0 ? usages : checkNames(planned, evidence);
+}

@@ -1,0 +1,148 @@
+/**
+ * Certificates that one end refused because of their names: one decision for all wordings, releases and both sides. A dialler looks
+ * for the name that it dialled; an etcd that a peer dials also checks the peer's address.
+ */
+
+import { groupBy } from '../../base/group.ts';
+import type { CauseId } from '../causes/ids.ts';
+import type { RuleMatch } from '../causes/types.ts';
+import { getLineValues, quoteLine } from '../engine/patterns.ts';
+import type { Evidence, LogLine } from '../evidence.ts';
+import { findMemberAt, isIpAddress, isLoopback } from '../queries.ts';
+import type { Certainty } from '../types.ts';
+
+interface NameRefusal {
+  line: LogLine;
+  /** The dialled name, or the address that the certificate was presented from. Absent if the line was cut off before it. */
+  wanted?: string;
+  /** Names of the certificate, as far as the message has them. */
+  names: readonly string[];
+  /** Only the dialled end compares the caller's address with DNS names. */
+  isByAcceptor: boolean;
+  /** The names were looked up in vain on the member that refuses. */
+  isLookup: boolean;
+}
+
+const WORDINGS: readonly RegExp[] = [
+  /^x509: certificate is valid for (?<has>.{0,2000}), not (?<wanted>[^\s"\\]+)/,
+  /^x509: cannot validate certificate for (?<wanted>[^\s"\\]+) because it doesn't contain any IP SANs/,
+  /^x509: certificate is not valid for any names, but wanted to match (?<wanted>[^\s"\\]+)/,
+  /^x509: certificate is valid for \d+ (?:IP SANs|names), but none matched (?<wanted>[^\s"\\]+)/,
+  /^tls: "(?<wanted>[^"]+)" does not match any of DNSNames \[(?<dns>[^\]]*)\](?<lookup> \(lookup)?/,
+  // Cut off.
+  /^x509: certificate is valid for (?!.*, (?:not|but none) )/,
+];
+
+function readRefusal(line: LogLine): NameRefusal | undefined {
+  for (const wording of WORDINGS) {
+    const match = wording.exec(line.error);
+    if (match === null) continue;
+    const { wanted, has = '', dns, lookup } = match.groups ?? {};
+    const said = [...has.split(', '), ...(dns ?? '').split(/["\s]+/)].filter((name) => name !== '');
+    const names = line.names === undefined ? said : [...line.names.ips, ...line.names.dns];
+    const isByAcceptor = line.side === 'acceptor' || dns !== undefined;
+    return { line, ...(wanted !== undefined && { wanted }), names, isByAcceptor, isLookup: lookup !== undefined };
+  }
+  return undefined;
+}
+
+const looksForOther = ({ line: { remote }, wanted, names }: NameRefusal): boolean =>
+  remote !== undefined && wanted !== undefined && wanted !== remote && names.includes(remote);
+
+/** The certificate has the dialled address, but the client looked for that of another endpoint. */
+export function isOfOtherEndpoint(line: LogLine): boolean {
+  const refusal = readRefusal(line);
+  return refusal !== undefined && looksForOther(refusal);
+}
+
+/** "pi1" and "pi1.lan" are one host. */
+const getHost = (name: string): string => (isIpAddress(name) ? name : name.replace(/\..*/, ''));
+
+const getKind = (name: string): string => (!isIpAddress(name) ? 'name' : name.includes(':') ? 'IPv6' : 'IPv4');
+
+/** A host may have two addresses; more are those of several hosts. */
+function isOfOneHost(names: readonly string[]): boolean {
+  const telling = names.filter((name) => !isLoopback(name) && !name.startsWith('*'));
+  const addresses = telling.filter(isIpAddress);
+  const hosts = new Set(telling.filter((name) => !isIpAddress(name)).map(getHost));
+  return telling.length > 0 && hosts.size <= 1 && addresses.length <= 2;
+}
+
+const isOfPeers = ({ line: { port, message }, isByAcceptor }: NameRefusal): boolean =>
+  isByAcceptor ? port !== 'client' : port === 'peer' || /peer|prober/.test(message);
+
+const toKey = ({ names }: NameRefusal): string => names.toSorted().join();
+
+/** The certificates of one host that several members present, by their names. */
+function listShared(all: readonly NameRefusal[], evidence: Evidence): ReadonlySet<string> {
+  const identify = (name: string): string => findMemberAt(evidence, name)?.name ?? getHost(name);
+  const byNames = groupBy(
+    all.filter((each) => isOfPeers(each) && isOfOneHost(each.names)),
+    toKey,
+  );
+  const shared = [...byNames].filter(([, alike]) => {
+    const presenters = [...new Set(alike.flatMap(({ wanted }) => (wanted === undefined ? [] : identify(wanted))))];
+    const owners = (alike[0]?.names ?? []).flatMap((name) => findMemberAt(evidence, name)?.name ?? []);
+    // One host may have a name, an IPv4 and an IPv6 address.
+    const isOfSeveral = [...groupBy(presenters, getKind).values()].some(({ length }) => length > 1);
+    return isOfSeveral || alike.some(({ wanted = '' }) => isOfAnother(owners, findMemberAt(evidence, wanted)?.name));
+  });
+  return new Set(shared.map(([key]) => key));
+}
+
+const isOfAnother = (owners: readonly string[], presenter: string | undefined): boolean =>
+  presenter !== undefined && owners.length > 0 && !owners.includes(presenter);
+
+interface Decision {
+  id: CauseId;
+  /** Absent if the message itself names the fault. */
+  certainty?: Exclude<Certainty, 'proved'>;
+  /** The member that printed it cannot resolve the names. */
+  blames?: 'printer';
+}
+
+/** @returns undefined if another rule knows the reason */
+function judge(refusal: NameRefusal, shared: ReadonlySet<string>): Decision | undefined {
+  const { line, names, wanted, isByAcceptor, isLookup } = refusal;
+  if (isOfPeers(refusal) && shared.has(toKey(refusal))) return { id: 'certificate-of-other-member' };
+  if (isByAcceptor) {
+    const hasAddress = names.some((name) => isIpAddress(name) && !isLoopback(name));
+    // etcd looks the names up after it has compared the addresses: what DNS says changes nothing if there are some.
+    return isLookup && !hasAddress
+      ? { id: 'peer-source-not-in-san', certainty: 'likely', blames: 'printer' }
+      : { id: 'peer-source-not-in-san' };
+  }
+  // The certificate has the name in a form that does not count.
+  if (names.includes(`${wanted}.`)) return undefined;
+  if (isOfPeers(refusal)) return { id: 'peer-san-missing' };
+  if (line.program === 'etcd')
+    // Over gRPC it dials its own client port.
+    return /grpc|addrConn|transport: /.test(line.raw) ? undefined : { id: 'peer-san-missing', certainty: 'likely' };
+  return looksForOther(refusal) ? undefined : { id: 'server-san-missing' };
+}
+
+export function matchRefusedNames(lines: readonly LogLine[], evidence: Evidence): RuleMatch[] {
+  const all = lines.flatMap((line) => readRefusal(line) ?? []);
+  const shared = listShared(all, evidence);
+  const judged = all.flatMap((refusal) => {
+    const verdict = judge(refusal, shared);
+    if (verdict === undefined) return [];
+    const { host, remote } = refusal.line;
+    return [{ refusal, verdict, host: verdict.blames === 'printer' ? host : remote }];
+  });
+  return [...groupBy(judged, ({ verdict, host }) => `${verdict.id} ${host}`).values()].flatMap((group) => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const { refusal, verdict, host } = first;
+    const isStated = verdict.certainty === undefined;
+    return {
+      id: verdict.id,
+      certainty: isStated && group.some(({ refusal: { line } }) => line.isOwn) ? 'proved' : 'likely',
+      ...(isStated && { isDecisive: true }),
+      hosts: host === undefined ? [] : [host],
+      evidence: [quoteLine(refusal.line)],
+      values: { ...getLineValues(refusal.line), ...(refusal.wanted !== undefined && { name: refusal.wanted }) },
+      lines: group.map((each) => each.refusal.line),
+    };
+  });
+}

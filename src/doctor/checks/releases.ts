@@ -1,0 +1,64 @@
+/** What depends on the release of etcd that runs: its flags, and data that another one has written. Pure. */
+
+import { unique } from '../../base/unique.ts';
+import { compareVersions } from '../../etcd/versions.ts';
+import type { Evidence, LogLine } from '../evidence.ts';
+import { judgeOnce } from '../log/whole-text.ts';
+
+/** One digit before the first dot, and nothing behind the third number: an address is no release. */
+const NUMBER = String.raw`v?(\d\.\d{1,2}\.\d{1,2})(?![.\d]*\d)`;
+const NAMED = new RegExp(
+  [
+    // "etcd Version: 3.5.0", "etcd-3.0.15", "coreos/etcd:v3.5.0", "etcd/releases/download/v3.5.0", "etcdctl version 3.4.3"
+    String.raw`\betcd(?:ctl|utl)?(?:["']?[\s:/@=_-]{0,3}(?:server|cluster|version|ver\.?|releases|download|tag|image|is|at|to|from|on|of|in)\b){0,3}["']?[\s:/@="'(_-]{0,4}${NUMBER}`,
+    String.raw`(?<![\w.])${NUMBER}(?= (?:of |version of )?etcd(?:ctl)?\b)`,
+    String.raw`"etcd-version\\?": ?\\?"${NUMBER}`,
+  ].join('|'),
+  'gi',
+);
+
+/** "from etcd 3.4.20 to 3.5.0": in a sentence about etcd its name stands only once. */
+const ALSO_NAMED =
+  /(?<=(?:\b(?:to|from|and|or|with|in|on|of|than|versions?|releases?)|->|[,/]) ?)v?([23]\.\d\.\d{1,2})(?![.\d]*\d)/g;
+
+/** In the order in which the text names them. */
+export const listNamedReleases = judgeOnce((lines): string[] =>
+  unique(
+    lines.flatMap(({ raw }) =>
+      [...raw.matchAll(NAMED), ...(/\betcd/i.test(raw) ? raw.matchAll(ALSO_NAMED) : [])].flatMap(
+        ([, ...groups]) => groups.find((group) => group !== undefined) ?? [],
+      ),
+    ),
+  ),
+);
+
+export const WORKS =
+  /\b(?:works?|worked|is (?:fine|ok)|runs?|ran|(?:doesn['’]t|does not|didn['’]t|did not) (?:happen|occur)|no (?:such )?(?:problem|error|issue)s?)\b[^.;]{0,80}?\b(?:with|in|on|under|using|at|until|up to) (?:etcd[ -])?(?:version )?v?(?<release>[23]\.\d\.\d{1,2})(?![.\d]*\d)/i;
+/** "3.4.16 works" */
+const IS_FINE = /(?<![\w.])v?(?<release>[23]\.\d\.\d{1,2}) (?:still )?(?:works|worked|is (?:fine|ok))\b/i;
+
+/** Releases that the text names, without those that an upgrade has replaced, and those that work. */
+export function listBlamedReleases({ lines, told = [] }: Pick<Evidence, 'lines' | 'told'>): string[] {
+  const cleared = [
+    ...told.flatMap(({ versions }) => versions?.from ?? []),
+    ...lines.flatMap(({ raw, isProse }) =>
+      isProse ? [WORKS, IS_FINE].flatMap((pattern) => pattern.exec(raw)?.groups?.release ?? []) : [],
+    ),
+  ];
+  return listNamedReleases(lines).filter((each) => !cleared.includes(each));
+}
+
+export const hasReleaseBefore = (lines: readonly LogLine[], release: string): boolean =>
+  listNamedReleases(lines).some((each) => compareVersions(each, release) < 0);
+
+/** What runs: sentences also name the release before an upgrade. */
+const RUNS = /\betcd(?:-(?:amd64|arm64))?:v?(?<tag>\d\.\d+\.\d+)|\betcd Version: (?<log>\d\.\d+\.\d+)/;
+
+export const findRunningRelease = ({ lines, told = [] }: Pick<Evidence, 'lines' | 'told'>): string | undefined => {
+  const running = lines.map(({ raw }) => RUNS.exec(raw)?.groups).findLast((each) => each !== undefined);
+  const named = listNamedReleases(lines);
+  // After an upgrade the newer one runs.
+  const changed = told.findLast(({ versions }) => versions?.to !== undefined && named.includes(versions.to))?.versions
+    ?.to;
+  return running?.tag ?? running?.log ?? changed ?? (named.length === 1 ? named[0] : undefined);
+};

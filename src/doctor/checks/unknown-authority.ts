@@ -1,0 +1,148 @@
+/** Why no CA in a CA file signed the presented certificate. Pure. */
+
+import { t } from '../../base/language.ts';
+import { unique } from '../../base/unique.ts';
+import type { VerifyCode, VerifyProblem } from '../../pki/problems.ts';
+import type { CertificateInfo } from '../../pki/types.ts';
+import type { Verdict } from '../causes/types.ts';
+import type { Evidence } from '../evidence.ts';
+import { formatSide } from '../queries.ts';
+import {
+  type CertificateSource,
+  collectCertificates,
+  formatRefusal,
+  type Handshake,
+  verifyHandshake,
+} from './handshakes.ts';
+
+export type Make = (id: Verdict['id'], more?: Partial<Verdict>) => Verdict;
+
+export function explainUnknownAuthority(
+  evidence: Evidence,
+  handshake: Handshake,
+  problem: VerifyProblem,
+  make: Make,
+): Verdict | undefined {
+  const { presented, trusted, purpose, now, verifier } = handshake;
+  // A CA of the right name exists, but has a problem with a code of its own.
+  if (handshake.problems.some(({ code }) => OBSTACLES.has(code))) return undefined;
+  const [leaf] = presented.certificates;
+  if (trusted === undefined || leaf === undefined) return undefined;
+  const link = missingLink(evidence, handshake, now);
+  if (link !== undefined) {
+    return make('intermediate-missing', {
+      text: t`${presented.label} has ${presented.certificates.length === 1 ? t`only one certificate` : t`${presented.certificates.length} certificates`}, and ${trusted.label} does not hold its issuer "${leaf.issuer}"; ${link.label} holds it, and completes the chain.`,
+    });
+  }
+  if (trusted.certificates.every(({ isCa }) => !isCa) && !leaf.selfSigned) {
+    const [held] = trusted.certificates;
+    return make('ca-not-a-ca', {
+      text: t`${trusted.label} holds "${held?.subject ?? ''}", which is not a CA, but "${leaf.issuer}" signed ${presented.label}.`,
+      values: { file: trusted.path ?? '', host: formatSide(verifier) },
+    });
+  }
+  const more = t`${trusted.label} has ${trusted.certificates.map(({ subject }) => `"${subject}"`).join(', ')}; ${presented.label} was signed by ${leaf.selfSigned ? t`itself` : `"${leaf.issuer}"`}.`;
+  if (leaf.selfSigned && purpose === 'server') return make('self-signed-server', { text: more });
+  if (isForeign(evidence, handshake)) return make('wrong-ca', { text: [more, formatRefusal(handshake, problem)] });
+  // The issuer is unknown: either another CA, or a missing intermediate.
+  const root = unusedRoot(evidence, handshake);
+  if (root !== undefined && !leaf.selfSigned)
+    return make('intermediate-missing', {
+      certainty: 'likely',
+      text: [
+        more,
+        t`"${root.subject}" is also trusted by other hosts but signed no certificate here directly: the CA between it and "${leaf.subject}" is missing in ${presented.label}.`,
+      ],
+    });
+  const shared = findSharedCa(evidence, handshake);
+  if (shared !== undefined)
+    return make('intermediate-missing', {
+      certainty: 'likely',
+      text: [
+        t`The client and etcd both trust "${shared.subject}", but "${leaf.issuer}" signed ${presented.label} and is not sent with it.`,
+        more,
+      ],
+    });
+  const beside = presented.certificates.find(
+    ({ isCa, subject, issuer }) =>
+      isCa && subject !== leaf.issuer && trusted.certificates.some((each) => each.subject === issuer),
+  );
+  if (beside !== undefined)
+    return make('intermediate-missing', {
+      certainty: 'likely',
+      text: [more, t`${presented.label} includes the CA "${beside.subject}", which did not sign it.`],
+    });
+  return make('wrong-ca', { certainty: 'likely', text: [more, formatRefusal(handshake, problem)] });
+}
+
+/** The client's CA, if the server asks for certificates of that CA and not of its own issuer: then both ends have the right root. */
+function findSharedCa({ dials }: Evidence, handshake: Handshake): CertificateInfo | undefined {
+  const { presenter, presented, trusted, port, purpose } = handshake;
+  const last = presented.certificates.at(-1);
+  const accepted = dials.flatMap((dial) => (dial.to === presenter && dial.port === port && dial.acceptableCas) || []);
+  if (purpose !== 'server' || port !== 'client' || last === undefined || accepted.includes(last.issuer))
+    return undefined;
+  // If that CA signed another member's certificate directly, this one is more likely from elsewhere.
+  const issuers = dials.flatMap((dial) => (dial.port === port && dial.chain[0]?.issuer) || []);
+  return trusted?.certificates.find(({ subject }) => accepted.includes(subject) && !issuers.includes(subject));
+}
+
+/** A CA that several hosts trust although it signed none of the presented certificates: it signs other CAs. */
+function unusedRoot(evidence: Evidence, { presented, trusted }: Handshake): CertificateInfo | undefined {
+  const everything = collectCertificates(evidence);
+  const accepted = evidence.dials.flatMap(({ acceptableCas = [] }) => acceptableCas);
+  const last = presented.certificates.at(-1);
+  if (last === undefined || accepted.includes(last.issuer)) return undefined;
+  const issuers = new Set(
+    everything.flatMap(({ certificates }) =>
+      certificates.flatMap(({ issuer, selfSigned }) => (selfSigned ? [] : issuer)),
+    ),
+  );
+  return trusted?.certificates.find(
+    ({ isCa, selfSigned, subject, fingerprint }) =>
+      isCa &&
+      selfSigned &&
+      !issuers.has(subject) &&
+      (accepted.includes(subject) ||
+        everything.some(
+          ({ host, certificates }) =>
+            host !== trusted.host && certificates.some((each) => each.fingerprint === fingerprint),
+        )),
+  );
+}
+
+const OBSTACLES: ReadonlySet<VerifyCode> = new Set<VerifyCode>([
+  'bad-signature',
+  'issuer-not-ca',
+  'issuer-key-usage',
+  'weak-signature',
+  'path-length',
+  'ca-expired',
+  'ca-not-yet-valid',
+]);
+
+/** The source of a CA that would complete the chain. */
+function missingLink(evidence: Evidence, handshake: Handshake, now: number): CertificateSource | undefined {
+  const [leaf] = handshake.presented.certificates;
+  const known = collectCertificates(evidence).filter(({ certificates }) => certificates.some(({ isCa }) => isCa));
+  const whole = verifyHandshake(handshake, now, unique(known.map(({ pem }) => pem)).join(''));
+  if (whole.some(({ code }) => code === 'unknown-authority')) return undefined;
+  const last = handshake.presented.certificates.at(-1) ?? leaf;
+  return known.find(({ certificates }) => certificates.some(({ subject, isCa }) => isCa && subject === last?.issuer));
+}
+
+/** The chain ends in another known root, so no intermediate is missing. A self-signed certificate needs none. */
+function isForeign(evidence: Evidence, { presented, trusted }: Handshake): boolean {
+  const [leaf] = presented.certificates;
+  if (leaf?.selfSigned) return true;
+  const trustedKeys = new Set(trusted?.certificates.map(({ fingerprint }) => fingerprint));
+  const cas = collectCertificates(evidence).flatMap(({ certificates }) => certificates.filter(({ isCa }) => isCa));
+  let subject = leaf?.issuer;
+  for (let steps = 0; steps < 10; steps++) {
+    const issuer = cas.find((each) => each.subject === subject);
+    if (issuer === undefined) return false;
+    if (issuer.selfSigned) return !trustedKeys.has(issuer.fingerprint);
+    subject = issuer.issuer;
+  }
+  return false;
+}
