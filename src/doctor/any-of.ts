@@ -1,7 +1,4 @@
-/**
- * A pattern for any of these phrases. One phrase a line shows in a diff what was added, and two additions seldom conflict.
- * @param flags as in `new RegExp`
- */
+/** Matches any of the phrases. With one phrase per line, diffs stay readable and rarely conflict. */
 export const anyOf = (phrases: readonly (string | RegExp)[], flags?: string): RegExp =>
   new RegExp(
     phrases
@@ -10,5 +7,4 @@ export const anyOf = (phrases: readonly (string | RegExp)[], flags?: string): Re
     flags,
   );
 
-/** The same in capital and small letters. */
 export const anyCaseOf = (phrases: readonly (string | RegExp)[]): RegExp => anyOf(phrases, 'i');

@@ -1,4 +1,4 @@
-/** Renders the troubleshooting table from the catalogue and from log lines whose diagnosis is tested. */
+/** Renders the troubleshooting table from the catalog and from log lines whose diagnosis is tested. */
 
 import { CATALOGUE } from './catalogue.ts';
 import type { Cause, Family, Need, RemedyStep } from './causes/types.ts';
@@ -21,7 +21,7 @@ const FAMILIES: Record<Family, string> = {
   noise: 'Harmless messages',
 };
 
-/** What stands before an error, by the column "logged by": the same error on another port has another cause. */
+/** Message prefixes by the column "logged by": the same error on another port has another cause. */
 const LOGGED: Readonly<Record<string, string>> = {
   prober: 'prober detected unhealthy status …',
   server: 'rejected connection …',
@@ -77,7 +77,7 @@ const formatStep = (step: RemedyStep): string =>
 
 function renderRow({ title, instructions }: Cause, lines: readonly string[]): string {
   const seen = lines.slice(0, MAX_LINES).map(renderCode).join('<br>') || 'found by the doctor alone';
-  // A sentence that depends on the line alone says nothing here.
+  // A step that is only a placeholder is useless in the table.
   const steps = [instructions]
     .flat()
     .map(formatStep)

@@ -14,7 +14,7 @@ import type { Printed } from './printed/types.ts';
 /** profile: full settings and SSH. endpoints: a cluster without a profile. lines: only a pasted log. */
 export type EvidenceSource = 'profile' | 'endpoints' | 'lines';
 
-/** A pasted text may be about what no host is asked for. `command`: a user types it. `etcd-manager`: the one of kops. */
+/** Includes kinds that only occur in pasted text. `command`: started by hand. `etcd-manager`: kOps. */
 export type ManagerKind = EtcdService['kind'] | PastedKind;
 type PastedKind = 'pod' | 'k0s' | 'rke' | 'talos' | 'snap' | 'etcd-manager' | 'windows' | 'command';
 
@@ -234,7 +234,7 @@ export interface DialEvidence {
   from: string;
   to: string;
   port: 'client' | 'peer';
-  /** Dialled URL: https://10.0.11.1:2379 */
+  /** Dialed URL: https://10.0.11.1:2379 */
   url: string;
   certificate: 'client' | 'none';
   /**
@@ -254,9 +254,9 @@ export interface DialEvidence {
   plain?: 'http' | 'tls' | 'silent' | 'closed' | 'other';
   /** The server accepted us and answered a request, even if we would reject its certificate. */
   answered?: boolean;
-  /** Resolved address, if dialled from this computer. */
+  /** Resolved address, if dialed from this computer. */
   address?: string;
-  /** Dialled from the controller through the target host's SSH connection, instead of the missing direct route. */
+  /** Dialed from the controller through the target host's SSH connection, instead of the missing direct route. */
   viaSsh?: boolean;
   /** Presented certificates, leaf first. */
   chain: CertificateInfo[];
@@ -322,7 +322,7 @@ export interface LogLine {
   message: string;
   /** Innermost error without its wrappers: "x509: certificate has expired …". '' if none. */
   error: string;
-  /** Host of the other end, without port: remote-addr, the dialled peer URL, etcdctl's target. */
+  /** Host of the other end, without port: remote-addr, the dialed peer URL, etcdctl's target. */
   remote?: string;
   /** Host:port or URL as logged. */
   target?: string;
@@ -338,11 +338,11 @@ export interface LogLine {
   isLogged?: true;
   /** Its last row in a short paste. */
   row?: number;
-  /** A sentence of the user, or a row of a configuration file, whatever words of errors it has. */
+  /** The user's prose, or a row of a configuration file, even if it contains words of errors. */
   isProse?: true;
   isSetting?: true;
   /** First occurrence as logged, with control characters escaped. */
   raw: string;
-  /** The text has letters of one case only, and `raw` the usual ones. */
+  /** The text was pasted in a single letter case; `raw` has the usual one. */
   letters?: 'small' | 'capital';
 }

@@ -121,13 +121,13 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
   return { evidence, diagnosis: fillCommands({ ...found, findings, harmless }, withFiles) };
 }
 
-/** What a user writes is no statement of etcd, whatever it quotes. */
+/** The user's prose is not a statement of etcd, even if it quotes one. */
 function markAsProse(line: LogLine): void {
   line.isProse = true;
   delete line.isOwn;
 }
 
-/** `cat <<EOF` ends at a line "EOF", which is no error then. */
+/** The line "EOF" that ends `cat <<EOF` is not an error. */
 function dropEndMarks(lines: readonly LogLine[]): LogLine[] {
   const marks = lines.flatMap(({ raw }) => /<<-?\s?["'\\]?(\w+)/.exec(raw)?.[1] ?? []);
   return lines.filter(({ raw }) => !marks.includes(raw));

@@ -1,4 +1,4 @@
-/** Queries over the evidence, shared by the rules: settings, URLs, files, and their text forms. Pure. */
+/** Queries over the evidence, shared by the rules: settings, URLs, files, and their text forms. */
 
 import { t } from '../base/language.ts';
 import { unique } from '../base/unique.ts';
@@ -8,7 +8,7 @@ import { stripBrackets } from '../pki/hostname.ts';
 import { normalizeIp, parseIp } from '../pki/ip.ts';
 import type { DialEvidence, Evidence, FileEvidence, LogLine, MemberEvidence } from './evidence.ts';
 
-/** The client's side, that is this computer, in `hosts` of observations and in handshakes. */
+/** Stands for this computer in `hosts` and in handshakes. */
 export const CLIENT = '';
 
 /** Several causes use the same query, so its result is kept for each evidence. */
@@ -161,7 +161,7 @@ export const isController = (name: string): boolean => name === CLIENT || name =
 
 export const hasReachedTls = ({ stage }: DialEvidence): boolean => stage !== 'dns' && stage !== 'tcp';
 
-/** The dialling side as `hosts` of findings name it. */
+/** The dialing side as `hosts` of findings name it. */
 export const toHost = (from: string): string => (isController(from) ? CLIENT : from);
 
 /** The name of a host in a sentence. */
@@ -192,7 +192,7 @@ const isSentence = ({ raw, isProse, isSetting, program, level }: LogLine): boole
     !/^(?:panic|error|fatal)\b/i.test(raw) &&
     [...raw.matchAll(SMALL_WORDS)].length >= MIN_SMALL_WORDS);
 
-/** What a user writes, also where a sentence has words of errors and so is no prose to the reader of logs. */
+/** The user's sentences, including those that the log parser took for errors. */
 export const listSentences = memoize(({ lines, told = [] }: Evidence): string[] =>
   unique([...told.map(({ quote }) => quote), ...lines.filter(isSentence).map(({ raw }) => raw)]),
 );

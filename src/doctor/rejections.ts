@@ -12,7 +12,7 @@ import type { Certainty, Finding } from './types.ts';
 
 interface Reason {
   match: RegExp;
-  /** The cause in the catalogue; the most common one if the error has several. */
+  /** The cause in the catalog; the most common one if the error has several. */
   id: CauseId;
   certainty: Certainty;
   /** What the error shows for certain. */
@@ -124,7 +124,7 @@ const OTHER: Reason = {
 /** The retries of one client, on all members. */
 export interface Rejection {
   address: string;
-  /** Of the member or consumer host with this address. */
+  /** The name of the member or consumer host with this address. */
   name?: string;
   /** The members that logged it. */
   members: string[];

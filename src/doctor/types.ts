@@ -58,7 +58,7 @@ export interface Finding {
   evidence: string[];
   explanation: string;
   fix: SelectedFix;
-  /** Steps by commands of this program, in place of those of `fix` if the cluster has a profile. Never shown beside them. */
+  /** Replaces the steps of `fix` with this program's commands if the cluster has a profile. */
   withProfile?: Instructions & {
     /** Page of the app that has them. */
     page?: 'members' | 'restore';
@@ -78,15 +78,15 @@ export interface Diagnosis {
   unknown: {
     lines: string[];
     gather: string[];
-    /** Those that say themselves what to do. They are the first ones in `lines`. */
+    /** Lines that contain their own advice. They come first in `lines`. */
     advice?: string[];
-    /** Addresses of searches for what others have reported about these lines. */
+    /** Search links for these lines. */
     search?: string[];
   };
   gaps: string[];
-  /** What a pasted text reports, and shows to be over further down. */
+  /** Faults that a pasted text reports, but later shows to be over. */
   past?: string[];
-  /** Of a saved cluster with a fault, if it is known how its hosts were before. */
+  /** Changes since a saved cluster was last healthy, if known. */
   sinceHealthy?: SinceHealthy;
   /** Set if a client was tested with its own settings. */
   client?: ClientSummary;

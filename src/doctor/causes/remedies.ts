@@ -5,12 +5,12 @@ import { type Cause, ifOthersHealthy, ifQuorumLost, onlyIf, type Remedy } from '
 
 /** Commands that take a member out of its cluster and add it again. */
 export const REMOVE_MEMBER = ifOthersHealthy('etcdctl member remove ID');
-/** Of a member that was there before. */
+/** Adds a former member again. */
 export const ADD_MEMBER = ifOthersHealthy('etcdctl member add NAME --peer-urls=https://ADDRESS:2380');
 export const MOVE_DATA = onlyIf(['others-healthy', 'data-copied'], 'sudo mv /var/lib/etcd /var/lib/etcd.old');
 export const UPDATE_MEMBER = onlyIf('quorum', 'etcdctl member update ID --peer-urls=https://ADDRESS:2380');
 
-/** Steps for a node of Rancher or RKE that was in another cluster before, which also a single one may have been. */
+/** For a Rancher or RKE node that belonged to another cluster before. */
 export const FORMER_RANCHER: Remedy = {
   instructions: [
     t`Compare the date and fingerprint of kube-ca.pem on the nodes. A node that was in another cluster, or whose Rancher was reinstalled, still has the old one and has to be cleaned.`,
@@ -25,7 +25,7 @@ export const FORMER_RANCHER: Remedy = {
 };
 
 export const REPLACE_WITH_PROFILE = ifOthersHealthy('etcd-wizard member replace PROFILE NAME');
-/** Of one node; its other settings stay. */
+/** Wipes one node's data and keeps its configuration. */
 export const WIPE_TALOS = 'talosctl -n NODE reset --system-labels-to-wipe=EPHEMERAL --graceful=false --reboot';
 export const RESTORE_WITH_PROFILE = ifQuorumLost('etcd-wizard snapshot restore PROFILE FILE');
 

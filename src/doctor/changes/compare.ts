@@ -9,7 +9,6 @@ export interface Change {
   host?: string;
   /** "/etc/etcd/etcd.conf was changed". Untrusted, as all that comes from hosts. */
   what: string;
-  /** Of the file that changed. */
   path?: string;
   /** Epoch milliseconds, this computer's clock. */
   at?: number;
@@ -21,7 +20,7 @@ export interface PresentHost {
   record: HealthyHost;
   /** Its clock minus this computer's. */
   skewMs: number;
-  /** Paths about which the host was asked: another one that is not known may still be there. */
+  /** Paths that were inspected. A file at any other path may still exist. */
   asked: ReadonlySet<string>;
   /** When a file last changed, by the host's clock. */
   changedAt(path: string): number | undefined;
@@ -59,7 +58,7 @@ function compareFiles(before: HealthyHost, { record, skewMs, asked, changedAt }:
     const at = changed === undefined ? undefined : changed - skewMs;
     const toChange = (what: string): Change => ({ what, path, ...(at !== undefined && { at }), isReplayed: true });
     if (is === undefined) return asked.has(path) ? [toChange(t`${path} is gone`)] : [];
-    // Of a file that is older it was only not asked before.
+    // An older file was just not inspected before.
     if (was === undefined) return at !== undefined && at > before.at ? [toChange(t`${path} is new`)] : [];
     const differs = (key: 'sum' | 'changedAt') =>
       was[key] !== undefined && is[key] !== undefined && was[key] !== is[key];

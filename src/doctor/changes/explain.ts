@@ -45,13 +45,13 @@ export function explainByChanges(diagnosis: Diagnosis, evidence: Evidence): Diag
   };
 }
 
-/** No undone change brings the data back. */
+/** Undoing a change does not bring data back. */
 function hasLostData({ facts }: MemberEvidence): boolean {
   const folders = Object.values(facts?.dataDirs ?? {});
   return folders.length > 0 && folders.every(({ hasWal, unreadable }) => !hasWal && !unreadable);
 }
 
-/** A member that somebody stopped, or whose host was set up anew, needs no further cause. */
+/** A member that was stopped on purpose, or whose host was reinstalled, needs no further cause. */
 const isUnexplained = ({ id, hosts }: Finding, { members }: Evidence): boolean =>
   UNEXPLAINED.has(id) &&
   members.some(
@@ -93,7 +93,7 @@ function blame(suspects: readonly Change[], healthyAt: number, consequences: rea
       ],
       commands: [
         ...(isReplayed ? ['etcd-wizard replay PROFILE'] : []),
-        // They only look: state and log of the member.
+        // Read-only commands: the member's state and log.
         ...unique(consequences.flatMap((each) => each.fix.commands)),
       ],
       ...(isAutomatic && { by: 'replay' as const }),

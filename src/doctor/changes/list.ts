@@ -29,7 +29,7 @@ export function listChanges(
   return { at: before.healthyAt, changes: [...ofHosts, ...compareMembers(before.members, getMemberList({ members }))] };
 }
 
-/** With what the next start would use: a member that is down has nothing in force. */
+/** Uses the settings of the next start, because a stopped member has no effective ones. */
 function describePresent(member: MemberEvidence, facts: HostFacts, at: number): HealthyHost {
   const { settings: _, ...record } = describeHost(facts, at);
   const settings = member.settings.map((each) => ({ ...each, value: each.onDisk?.value ?? each.value }));

@@ -1,4 +1,4 @@
-/** What listens and answers where a member is dialled. Pure. */
+/** What listens and answers where a member is dialed. */
 
 import { t } from '../../base/language.ts';
 import { findListed, normalizeUrl } from '../../etcd/members.ts';
@@ -21,12 +21,12 @@ import {
 } from '../queries.ts';
 import { findRefusedDials } from './trust.ts';
 
-/** Whether etcd listens where it is dialled. */
+/** Whether etcd listens where it is dialed. */
 export const isRunning = ({ process, notRunning }: MemberEvidence): boolean =>
   process !== undefined && notRunning === undefined;
 
 const listListening = (member: MemberEvidence, port?: DialEvidence['port']): UrlParts[] =>
-  // Container networks are checked in causes/unit.ts.
+  // Container networks are left to `port-not-published`.
   !hasKnownSettings(member) || member.container?.network !== undefined
     ? []
     : [
@@ -48,7 +48,7 @@ export function findWrongPort({ from, to, port, url }: DialEvidence, evidence: E
   const others = there.flatMap((each) => listListening(each, port));
   const isOwn = there.some((each) => listListening(each).some((own) => own.port === dialled?.port));
   if (others.length === 0 || isOwn) return [];
-  // Who dials what a member publishes makes no mistake.
+  // The client is not at fault for dialing a URL that the member publishes.
   const publisher = there.find((each) => listPublished(each, evidence).includes(normalizeUrl(url)));
   return {
     id: 'listens-elsewhere',
@@ -81,7 +81,7 @@ export function findOtherListenAddress({ from, to, port, url }: DialEvidence, ev
   };
 }
 
-/** etcd runs, and the dialled port is its own, not that of a proxy. */
+/** etcd runs, and the dialed port is its own, not that of a proxy. */
 const servesAt = (member: MemberEvidence, { url, port }: Pick<DialEvidence, 'url' | 'port'>): boolean => {
   const urls = listListening(member, port);
   return isRunning(member) && (urls.length === 0 || urls.some((each) => each.port === parseUrl(url)?.port));
@@ -135,7 +135,7 @@ export function checkAnswer(dial: DialEvidence, evidence: Evidence): Verdict[] {
   return found;
 }
 
-/** If etcd runs at a silent port, it waits for a quorum, which is no cause. */
+/** If etcd runs behind a silent port, it is waiting for a quorum, which is only a symptom. */
 function checkSilentPort(dial: DialEvidence, member: MemberEvidence | undefined, evidence: Evidence): Verdict[] {
   const { to, url } = dial;
   const isServing = member !== undefined && servesAt(member, dial);

@@ -18,12 +18,12 @@ export const mayWithholdCertificate = (lines: readonly LogLine[]): boolean =>
 
 export const ANSWER =
   /\betcdserver: \w|"(?:GET|POST|PUT|DELETE) \/\S{1,400} HTTP\/1\.[01]" [24]\d\d\b|^\{"(?:etcdserver|health|header|action|errorCode)":/;
-/** Lines that name the fault themselves are no matter of candidates. */
+/** An answer does not rule out a line that names the fault itself. */
 const IS_SPECIFIC = /x509|\btls\b|certificate|HTTP response|refused|proxy/i;
-/** Before the failure. What was long ago may have ended since, like a certificate. */
+/** An older answer proves nothing: a certificate may have expired since. */
 const MAX_ROWS_BEFORE = 30;
 
-/** An answer of etcd shows that the client's address, its certificates and the way there are fine, whatever else fails. */
+/** Any answer from etcd shows that the client's endpoint, certificates and route are fine. */
 export function findAnswer({ id, lines = [] }: RuleMatch, evidence: Evidence): string | undefined {
   if (evidence.door !== 'lines' || lines.length === 0) return undefined;
   if (lines.some(({ raw, program }) => program === 'etcd' || IS_SPECIFIC.test(raw))) return undefined;

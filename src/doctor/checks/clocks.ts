@@ -1,4 +1,4 @@
-/** Finds the wrong clock. Each side verifies certificates by its own clock. Pure. */
+/** Finds the wrong clock. Each side verifies certificates by its own clock. */
 
 import { type ClockReading, CONTROLLER_CLOCK, findTrueClock, getClockError } from '../../base/clocks.ts';
 import { t } from '../../base/language.ts';

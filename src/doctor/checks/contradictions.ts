@@ -1,4 +1,4 @@
-/** Newer facts of a pasted text that take a cause back. Each returns what the text shows instead. Pure. */
+/** Exclusions: later output in a pasted text that rules a cause out. Each returns what the text shows instead. */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -154,7 +154,7 @@ const ruleOutByCertificate =
   };
 
 export const certificateHasName = ruleOutByCertificate(
-  // Go lists the names of the kind that was dialled.
+  // Go lists the names of the kind that was dialed.
   (line, { names }) => {
     const quoted = /certificate is valid for (.{1,4000}?), not /.exec(line)?.[1];
     return names !== undefined && [names.dnsNames, names.ipAddresses].some((each) => each.join(', ') === quoted);
@@ -210,7 +210,7 @@ export const portIsFree: Exclusion = (later, { values }) => {
   return holder === undefined ? t`Nothing listens on port ${port}.` : t`etcd itself listens on port ${port}.`;
 };
 
-/** Something listens at the dialled address. */
+/** Something listens at the dialed address. */
 export const portIsOpen: Exclusion = (later, { values }) => {
   const dialled = parseUrl(`http://${(values?.target ?? '').replace(/^\w+:\/\//, '')}`);
   const open = listListeners(later).find(
@@ -233,7 +233,7 @@ const listHealth = (later: readonly Printed[], evidence: Evidence) => {
 const describeHealth = (health: readonly { url: string }[]): string =>
   t`etcd is healthy at ${formatList(health.map(({ url }) => url))}.`;
 
-/** The members in question answer themselves: those that are well without them say nothing. */
+/** Only the affected members count: the others can be healthy without them. */
 const memberIsHealthy: Exclusion = (later, suspect, evidence) => {
   const health = listHealth(later, evidence);
   const own = (suspect.lines ?? []).map((line) => {
@@ -244,8 +244,8 @@ const memberIsHealthy: Exclusion = (later, suspect, evidence) => {
 };
 
 /**
- * Each endpoint that was asked is healthy, and so many were asked as the cluster has members. That is no answer to other programs,
- * nor to members that cannot dial each other: one direction is enough for a healthy cluster.
+ * All members answered as healthy. This does not clear errors of other programs, or of members that dial each other:
+ * one direction is enough for a healthy cluster.
  */
 export const clusterIsHealthy: Exclusion = (later, { lines = [] }, evidence) => {
   const isAnswered = ({ program, side, port, remote }: LogLine): boolean =>
@@ -294,7 +294,7 @@ export const portHasTls: Exclusion = (later, suspect, evidence) => {
   return t`${host} port ${port} ${t`speaks TLS`}`;
 };
 
-/** A member verifies its peers whoever dials, so it cannot be healthy while it refuses all of them. */
+/** A member cannot be healthy while it rejects all of its peers. */
 export const refusingMemberIsHealthy: Exclusion = (later, suspect, evidence) => {
   const [first, ...more] = suspect.lines ?? [];
   const others = (listFacts(later, 'memberList').at(-1)?.fact.length ?? Number.POSITIVE_INFINITY) - 1;
@@ -316,7 +316,7 @@ export const etcdIsRunning: Exclusion = (later, ...about) => {
     : memberIsHealthy(later, ...about);
 };
 
-/** A running etcd warns of what it cannot read or connect to, and goes on. */
+/** Only for errors that end etcd. A running etcd warns about files and connections, and continues. */
 export const endedEtcdIsRunning: Exclusion = (later, suspect, evidence) =>
   suspect.lines?.every(({ side, level = '' }) => side === undefined && /error|fatal/.test(level))
     ? etcdIsRunning(later, suspect, evidence)

@@ -110,7 +110,7 @@ function checkConnection(dial: DialEvidence, evidence: Evidence): Verdict[] {
     text: t`${formatSide(from)} gets no answer from ${url} (${code})${how}.`,
     values: { remote: parseUrl(url)?.host ?? to, remotePort: parseUrl(url)?.port || '2380' },
   };
-  // This computer is no member: what it cannot reach is not known to be cut off from the others, and no replay opens the route.
+  // This computer is not a member: the members may still reach each other, and a replay cannot open this route.
   return [isController(from) ? { ...unreachable, certainty: 'likely', isManual: true } : unreachable];
 }
 

@@ -1,4 +1,4 @@
-/** Certificate and key files, checked as Go's tls.X509KeyPair and etcd's NewCertPool read them. Pure. */
+/** Certificate and key files, checked as Go's tls.X509KeyPair and etcd's NewCertPool read them. */
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
@@ -43,14 +43,14 @@ const listFiles = ({ client, members }: Evidence): Placed[] => [
   ),
 ];
 
-/** All problems of files, each with the id of its cause. They are proved, because the content shows them. */
+/** All file problems are proved, because the content shows them. */
 export const checkFiles = memoize((evidence: Evidence): Verdict[] => {
   const ofFile = (id: Verdict['id'], host: string, file: FileEvidence, text: string): Verdict => ({
     id,
     hosts: [host],
     text: `${formatFile(file, host)} ${text}.`,
     values: { file: file.path, host: formatSide(host) },
-    // A replay replaces no folder by a file.
+    // A replay does not replace a directory with a file.
     ...(file.damage === FOLDER && { isManual: true }),
   });
   return [
@@ -94,7 +94,7 @@ export function isReadByEtcd(evidence: Evidence, host: string, path: string | un
   return modifiedAt < startedAt && malformed.length > 0 && certificates.length >= malformed.length;
 }
 
-/** Problems on which parsers differ, but for a passphrase. */
+/** Problems on which parsers disagree, except for a passphrase. */
 const PARSED: readonly Observation['id'][] = ['certificate-malformed', 'key-not-parsable'];
 
 const PAIRS = [

@@ -1,4 +1,4 @@
-/** Maps the problems of refused handshakes to causes and to the hosts at fault. Pure. */
+/** Maps the problems of refused handshakes to causes and to the hosts at fault. */
 
 import { t } from '../../base/language.ts';
 import { getValidity } from '../../pki/expiry.ts';
@@ -27,7 +27,6 @@ interface Refusal {
   sign: Verdict;
 }
 
-/** What refused handshakes show, each with the id of its cause. */
 export const checkHandshakes = memoize((evidence: Evidence): Verdict[] => {
   const refusals = simulateHandshakes(evidence).flatMap((handshake): Refusal[] => {
     const signs = handshake.problems.flatMap((problem) => causeOf(evidence, handshake, problem) ?? []);
@@ -116,7 +115,7 @@ const USAGES = { server: 'serverAuth', client: 'clientAuth' } as const;
 const allowsUsage = ({ extendedKeyUsage: usages }: CertificateInfo, purpose: keyof typeof USAGES): boolean =>
   usages === undefined || usages.includes(USAGES[purpose]) || usages.includes('anyExtendedKeyUsage');
 
-/** Then a CA above it lacks the usage. */
+/** If so, it is a CA above it that lacks the usage. */
 const isAllowedByLeaf = ({ presented, purpose }: Handshake): boolean =>
   presented.certificates[0] !== undefined && allowsUsage(presented.certificates[0], purpose);
 

@@ -1,7 +1,7 @@
 /**
  * Simulates every handshake of the cluster by Go's rules, with the presented certificate, and the CA file and clock of the side
  * that verifies it. etcd reads its pair on each connection, but its CA file only at its start (client/pkg/transport: baseConfig,
- * ServerConfig). Pure.
+ * ServerConfig).
  */
 
 import { t } from '../../base/language.ts';
@@ -51,7 +51,7 @@ export interface Handshake {
   presented: CertificateSource;
   /** Absent if that CA file is not known: then only the certificate itself is checked. */
   trusted?: CertificateSource;
-  /** The name that the verifier dialled. */
+  /** The name that the verifier dialed. */
   name?: string;
   /** Epoch milliseconds by the verifier's clock. */
   now: number;
@@ -180,7 +180,7 @@ function peerPort(evidence: Evidence, acceptor: MemberEvidence): Handshake[] {
   ];
 }
 
-/** --peer-client-cert-file (3.5) replaces the peer pair for dialling; that file is not gathered. */
+/** --peer-client-cert-file (3.5) replaces the peer pair for dialing; that file is not gathered. */
 export const getPeerClientCertificate = (member: MemberEvidence): CertificateSource | undefined =>
   getSettingValue(member, 'peer-client-cert-file') === ''
     ? openCertificateFile(member.files['peer-cert'], member.name)

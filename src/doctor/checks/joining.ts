@@ -1,4 +1,4 @@
-/** Members that join, and clusters that wait for them: each counts from the moment it is added. Pure. */
+/** Members that join, and clusters that wait for them. A member counts for the quorum as soon as it is added. */
 
 import { t } from '../../base/language.ts';
 import { type Check, ifOthersHealthy, ifQuorumLost, type Remedy } from '../causes/types.ts';
@@ -9,7 +9,7 @@ import { judgeOnce } from '../log/whole-text.ts';
 import { inPastedText } from './helpers.ts';
 
 export const IS_SILENT = /deadline exceeded|timed? ?out|unhealthy|cluster is unavailable/i;
-/** Such a connection has a cause of its own, and a member that joins another one. */
+/** Errors with a more specific cause, or a member that joins an existing cluster. */
 export const HAS_REASON = /x509|tls: |refused|no such host|no route|denied|flag provided|state[= ]["']?existing/i;
 
 /**
@@ -18,10 +18,10 @@ export const HAS_REASON = /x509|tls: |refused|no such host|no route|denied|flag 
  */
 export const NEVER_LED = /\[logterm: 1, index: (?<size>[2-9])\] sent (?:Msg(?:Pre)?Vote|vote) request/;
 
-/** The first of several members: it answers only once more than half of them run. */
+/** Whether the cluster has never had a leader, as when only the first of several members was started. */
 export const hasNeverLed = judgeOnce((lines) => lines.some(({ raw }) => NEVER_LED.test(raw)));
 
-/** A user asks for help, and no error in the text says more than the member list. */
+/** The user asks for help, and the member list is the only evidence. */
 export const isListAllThereIs = ({ lines, told = [] }: Evidence): boolean =>
   told.some(({ event }) => event === 'complains' || event === 'asks') &&
   !lines.some(
@@ -64,10 +64,7 @@ const OF_KUBEADM: Remedy = {
   commands: ['sudo crictl ps -a --name etcd', 'sudo cat /etc/kubernetes/manifests/etcd.yaml', 'df -h /var/lib'],
 };
 
-/**
- * A cluster of one took a second member, which does not run: each needs the other now. Its user tells that the other one was just
- * added.
- */
+/** The user says that a second member was just added to a single-member cluster, and it does not run. */
 export const detectJoinedAndGone: Check = inPastedText(({ lines, told = [] }) => {
   const added = told.find(({ event }) => event === 'member-added');
   const asking = lines.find(({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request to/.test(raw));

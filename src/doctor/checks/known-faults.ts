@@ -1,4 +1,4 @@
-/** Messages that a known fault of etcd’s release explains: data and settings are not to blame. Pure. */
+/** Messages that a known fault of etcd’s release explains: data and settings are not to blame. */
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';

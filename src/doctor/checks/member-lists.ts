@@ -1,4 +1,4 @@
-/** Member lists of a pasted text, whatever program printed them: all comparisons of who is a member begin here. Pure. */
+/** Reads the member lists in a pasted text, whichever program printed them. */
 
 import { formatMemberId, normalizeUrl } from '../../etcd/members.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
@@ -16,9 +16,9 @@ export interface ListedMember {
 
 export interface MemberList {
   members: ListedMember[];
-  /** Is about to be added to this list. */
+  /** A member that is about to be added to this list. */
   newcomer?: ListedMember;
-  /** Of a log. Absent if a command printed the list. */
+  /** The log line that has the list. Absent if a command printed it. */
   line?: LogLine;
 }
 
@@ -39,7 +39,7 @@ const readBraces = (text = ''): ListedMember[] =>
 /** What K3s, RKE2 and kubeadm log when a host joins. */
 const FORMATS: readonly (readonly [RegExp, (text?: string) => ListedMember[]])[] = [
   [/Adding (?:member )?(?<newcomer>\S*https?:\S+) to etcd cluster \[(?<list>[^\]]*)\]/, readPairs],
-  // That server has its own data, and so does its entry: it is no newcomer.
+  // That server already has data and an entry, so it is not a newcomer.
   [/not a member of the etcd cluster\. Found \[(?<list>[^\]]*)\]/, readPairs],
   [/Starting etcd for cluster \[(?<list>[^\]]*)\]/, readPairs],
   [/Updated etcd member list: \[(?<list>[^\]]*)\]/, readBraces],

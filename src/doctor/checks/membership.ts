@@ -1,4 +1,4 @@
-/** Cluster membership: IDs, lists, tokens and data directories. Pure. */
+/** Cluster membership: IDs, lists, tokens and data directories. */
 
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';

@@ -67,7 +67,7 @@ function detectChangingAnswers({ printed = [], lines }: Evidence): Verdict | [] 
   return [];
 }
 
-/** The file that was given, and the one of etcd beside it. */
+/** The path of Kubernetes' CA, and that of etcd's CA in the same installation. */
 const FOREIGN: readonly (readonly [given: RegExp, own: (folder: string) => string])[] = [
   [/(?<folder>\/\S*\/kubernetes\/pki)\/ca\.(?:crt|pem)/, (folder) => `${folder}/etcd/ca.crt`],
   [/(?<folder>\/var\/lib\/minikube\/certs)\/ca\.crt/, (folder) => `${folder}/etcd/ca.crt`],
@@ -81,7 +81,7 @@ const GIVES_CA =
   /(?:--(?:etcd-)?ca-?(?:cert|file)|ETCDCTL_CA(?:CERT|_FILE)|\bcacert|etcd_?ca\w*)["']?[= :]+["']?(?<path>\/\S+)/i;
 const UNKNOWN = /certificate signed by unknown authority|unable to get local issuer|certificate verify failed/;
 
-/** Files of another CA that stand beside those of etcd: Kubernetes has a CA of its own for the API. */
+/** The client was given the CA of the Kubernetes API instead of etcd's. */
 function detectForeignCa({ door, lines }: Evidence): Verdict | [] {
   const refused = lines.filter(
     ({ raw, side, program }) => program !== 'etcd' && side !== 'acceptor' && UNKNOWN.test(raw) && !/:6443\b/.test(raw),
@@ -110,15 +110,15 @@ function detectForeignCa({ door, lines }: Evidence): Verdict | [] {
   return [];
 }
 
-/** Only that etcdctl prints these. */
+/** Only etcdctl with API v2 prints these. */
 const REFUSED =
   /(?:client: etcd cluster is unavailable or misconfigured|cluster may be unhealthy|error #\d+: |failed to check the health of member).*?(?<unknown>x509: certificate signed by unknown authority(?! \(p))|(?:client: etcd cluster|error #\d+: |failed to check the health of member).*?(?<refused>remote error: tls: (?:bad certificate|certificate required))/;
 const CA = /--ca-file\b|ETCDCTL_CA_FILE=/;
 const CERTIFICATE = /--cert-file\b|ETCDCTL_CERT_FILE=/;
-/** It ignores them. */
+/** Flags of API v3, which that etcdctl ignores. */
 const TODAYS = /--cacert\b|ETCDCTL_CACERT=|ETCDCTL_CERT=/;
 
-/** An etcdctl that speaks API 2 has other flags and variables for its files, and knows none of today's. */
+/** etcdctl with API v2 has different flags and variables for its TLS files. */
 function detectOldEtcdctl({ door, lines }: Evidence): Verdict | [] {
   const find = (kind: 'unknown' | 'refused'): LogLine[] =>
     lines.filter(({ raw, program }) => program !== 'etcd' && REFUSED.exec(raw)?.groups?.[kind] !== undefined);
@@ -152,7 +152,7 @@ function detectOldEtcdctl({ door, lines }: Evidence): Verdict | [] {
   };
 }
 
-/** Each says more than the one after it, which then has nothing to add. */
+/** Most specific first. Only the first check that finds something counts. */
 const RULES: readonly ((evidence: Evidence) => Verdict | Verdict[])[] = [
   detectChangingAnswers,
   detectForeignCa,

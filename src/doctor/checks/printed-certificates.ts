@@ -1,4 +1,4 @@
-/** Certificates in a pasted text, and what they are made from, compared with the refusals that it reports. Pure. */
+/** Compares the certificates in a pasted text, and the settings that they were issued from, with the errors in it. */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -124,7 +124,8 @@ const withoutUsage = (id: CauseId, used: PlannedCertificate, usage: string, line
 });
 
 function checkUsages(planned: readonly PlannedCertificate[], refused: readonly LogLine[]): Verdict[] {
-  // Who accepts a connection was refused as a server, who dials as a client.
+  // A rejection logged by the accepting side is about its server certificate; one by the dialing side, about its client
+  // certificate.
   const [asServer, asClient] = [true, false].map((isServer) =>
     refused.filter(({ side }) => (side === 'acceptor') === isServer),
   );
@@ -146,7 +147,7 @@ function checkUsages(planned: readonly PlannedCertificate[], refused: readonly L
 const ADDRESS = /(?<![\w.:/-])\d{1,3}(?:\.\d{1,3}){3}(?!\.?\w|\/\d)/g;
 const OF_MEMBER = /\b(?:node|member|server|host|machine|etcd)s?\b/i;
 
-/** Hosts that are dialled as members: in URLs of etcd's ports, and in sentences about members. */
+/** Hosts that are dialed as members: in URLs of etcd's ports, and in sentences about members. */
 function listMembers({ lines }: Evidence): string[] {
   const hosts = lines.flatMap(({ raw, isProse }) => [
     ...[...raw.matchAll(/https:\/\/([\w.-]+):23(?:79|80)\b/g)].map(([, host = '']) => host),
@@ -202,7 +203,7 @@ function checkNames(planned: readonly PlannedCertificate[], evidence: Evidence):
   };
 }
 
-/** What certificates were made from, compared with refusals that give no reason: one end says "bad certificate" and no more. */
+/** Explains a bare "bad certificate" by the settings that the certificates were issued from. */
 export function checkPlannedCertificates(evidence: Evidence): Verdict | Verdict[] {
   const planned = listFacts(evidence.printed ?? [], 'planned').flatMap(({ fact }) => fact);
   if (planned.length === 0) return [];

@@ -1,4 +1,4 @@
-/** The quorum as `health` judges it. A log tells only how it once was. Pure. */
+/** The quorum as `health` evaluates it. Logs only show past states. */
 
 import { evaluateHealth, isMajorityGone } from '../../health/evaluate.ts';
 import type { ClusterHealth } from '../../health/types.ts';

@@ -1,6 +1,6 @@
 /**
- * Certificates that one end refused because of their names: one decision for all wordings, releases and both sides. A dialler looks
- * for the name that it dialled; an etcd that a peer dials also checks the peer's address.
+ * Decides the cause of a name mismatch, for all wordings, releases and both sides. A client checks the name that it
+ * dialed; on the peer port, etcd also checks the caller's address (client/pkg/transport/listener_tls.go, checkCertSAN).
  */
 
 import { groupBy } from '../../base/group.ts';
@@ -13,13 +13,13 @@ import type { Certainty } from '../types.ts';
 
 interface NameRefusal {
   line: LogLine;
-  /** The dialled name, or the address that the certificate was presented from. Absent if the line was cut off before it. */
+  /** The dialed name, or the address that the certificate was presented from. Absent if the line was cut off before it. */
   wanted?: string;
   /** Names of the certificate, as far as the message has them. */
   names: readonly string[];
-  /** Only the dialled end compares the caller's address with DNS names. */
+  /** Only the dialed end compares the caller's address with DNS names. */
   isByAcceptor: boolean;
-  /** The names were looked up in vain on the member that refuses. */
+  /** The rejecting member failed to resolve the names. */
   isLookup: boolean;
 }
 
@@ -49,7 +49,7 @@ function readRefusal(line: LogLine): NameRefusal | undefined {
 const looksForOther = ({ line: { remote }, wanted, names }: NameRefusal): boolean =>
   remote !== undefined && wanted !== undefined && wanted !== remote && names.includes(remote);
 
-/** The certificate has the dialled address, but the client looked for that of another endpoint. */
+/** The certificate has the dialed address, but the client looked for that of another endpoint. */
 export function isOfOtherEndpoint(line: LogLine): boolean {
   const refusal = readRefusal(line);
   return refusal !== undefined && looksForOther(refusal);
@@ -107,7 +107,7 @@ function judge(refusal: NameRefusal, shared: ReadonlySet<string>): Decision | un
   if (isOfPeers(refusal) && shared.has(toKey(refusal))) return { id: 'certificate-of-other-member' };
   if (isByAcceptor) {
     const hasAddress = names.some((name) => isIpAddress(name) && !isLoopback(name));
-    // etcd looks the names up after it has compared the addresses: what DNS says changes nothing if there are some.
+    // etcd resolves the names only after comparing the addresses, so DNS matters only if the certificate has none.
     return isLookup && !hasAddress
       ? { id: 'peer-source-not-in-san', certainty: 'likely', blames: 'printer' }
       : { id: 'peer-source-not-in-san' };

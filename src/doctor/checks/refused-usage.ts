@@ -1,7 +1,4 @@
-/**
- * Certificates that one end refused because of their extended key usages: who presented them. A member dials peers and, as its own
- * gateway, itself; each needs another certificate. One decision for all releases and both sides.
- */
+/** Decides who presented a certificate that was rejected for its extended key usages: a peer, etcd's own gateway or a client. */
 
 import type { Pattern } from '../causes/types.ts';
 import type { LogLine } from '../evidence.ts';
@@ -21,7 +18,7 @@ export const isFromItself = ({ remote, host, message }: LogLine, lines: Lines): 
   (remote === host || /^(?:127\.|::1$|localhost$)/.test(remote) || isServedAt(remote, lines)) &&
   !/peer endpoint/.test(message);
 
-/** Whoever is refused prints an error itself. */
+/** The rejected side logs an error, too. */
 const listComplaints = judgeOnce((lines) => ({
   ofGateway: lines.some(
     ({ program, raw }) =>
@@ -68,7 +65,7 @@ function findPresenters(line: LogLine, lines: Lines): readonly Decision[] {
   ];
 }
 
-/** The cause for this presenter. */
+/** Patterns that match only if this side presented the certificate. */
 export const buildUsagePatterns = (presenter: Presenter): Pattern[] =>
   (['proved', 'likely', 'possible'] as const).map((certainty) => ({
     match: INCOMPATIBLE_USAGE,

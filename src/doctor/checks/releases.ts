@@ -1,11 +1,11 @@
-/** What depends on the release of etcd that runs: its flags, and data that another one has written. Pure. */
+/** Finds the etcd releases that a pasted text names. */
 
 import { unique } from '../../base/unique.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { judgeOnce } from '../log/whole-text.ts';
 
-/** One digit before the first dot, and nothing behind the third number: an address is no release. */
+/** One digit before the first dot and nothing after the third number, which excludes IP addresses. */
 const NUMBER = String.raw`v?(\d\.\d{1,2}\.\d{1,2})(?![.\d]*\d)`;
 const NAMED = new RegExp(
   [
@@ -17,7 +17,7 @@ const NAMED = new RegExp(
   'gi',
 );
 
-/** "from etcd 3.4.20 to 3.5.0": in a sentence about etcd its name stands only once. */
+/** "from etcd 3.4.20 to 3.5.0" names etcd only once. */
 const ALSO_NAMED =
   /(?<=(?:\b(?:to|from|and|or|with|in|on|of|than|versions?|releases?)|->|[,/]) ?)v?([23]\.\d\.\d{1,2})(?![.\d]*\d)/g;
 
@@ -51,7 +51,7 @@ export function listBlamedReleases({ lines, told = [] }: Pick<Evidence, 'lines' 
 export const hasReleaseBefore = (lines: readonly LogLine[], release: string): boolean =>
   listNamedReleases(lines).some((each) => compareVersions(each, release) < 0);
 
-/** What runs: sentences also name the release before an upgrade. */
+/** Output that shows the running release. Prose may also name the one before an upgrade. */
 const RUNS = /\betcd(?:-(?:amd64|arm64))?:v?(?<tag>\d\.\d+\.\d+)|\betcd Version: (?<log>\d\.\d+\.\d+)/;
 
 export const findRunningRelease = ({ lines, told = [] }: Pick<Evidence, 'lines' | 'told'>): string | undefined => {

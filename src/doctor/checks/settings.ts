@@ -46,7 +46,7 @@ export const checkUnknownSettings = (
       .map(({ name, from }) => ({ text: text(`${name} (${from})`), values: { name, flag: name } })),
   );
 
-/** Flags whose misspelt variables are reported. */
+/** Flags whose misspelled variables are reported. */
 export const MEANT_VARIABLES =
   'name data-dir listen-client-urls advertise-client-urls listen-peer-urls initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token cert-file key-file trusted-ca-file client-cert-auth client-crl-file peer-cert-file peer-key-file peer-trusted-ca-file peer-client-cert-auth peer-crl-file quota-backend-bytes election-timeout heartbeat-interval'
     .split(' ')
@@ -58,7 +58,7 @@ const mostSlips = (meant: string): number => Math.min(3, Math.floor((meant.lengt
 const isMisspelt = (name: string): boolean =>
   MEANT_VARIABLES.some((meant) => name !== meant && countEdits(name, meant) <= mostSlips(meant));
 
-/** Whether an unknown variable was meant for etcd: misspelt, without its last word, or a setting of another release. */
+/** Whether an unknown variable was meant for etcd: misspelled, without its last word, or a setting of another release. */
 export const isMeantForEtcd = (variable: string): boolean =>
   isMisspelt(variable) ||
   (/^ETCD_\w+_/.test(variable) && MEANT_VARIABLES.some((meant) => meant.startsWith(`${variable}_`))) ||

@@ -5,7 +5,7 @@ import type { Directive } from '../../hosts/discovery/types.ts';
 import type { Observation } from '../causes/types.ts';
 import type { Evidence, MemberEvidence } from '../evidence.ts';
 
-/** What follows where the command ends too early or too late. */
+/** Instructions for an ExecStart command that ends too early or too late. */
 export const COMMAND_STEPS = {
   'two backslashes': t`End each line of the command with one backslash, and nothing behind it. Two are for a shell that writes the file (cat <<EOF): systemd ends the command there, and etcd gets none of the flags below.`,
   'one backslash too many': t`Take the backslash off the last line of the command: it makes the next line of the unit an argument of etcd.`,
@@ -25,5 +25,5 @@ export const isWithoutSettings = ({ settings }: MemberEvidence, { members }: Evi
   return members.length > 1 && urls.length > 0 && urls.every(({ kind }) => kind === 'default');
 };
 
-/** Its default data directory, of which each cluster has another one. */
+/** Without settings, etcd tries to create its default data directory. */
 export const WITHOUT_DATA_DIR = /mkdir default\.etcd: read-only file system/;

@@ -1,4 +1,4 @@
-/** Why no CA in a CA file signed the presented certificate. Pure. */
+/** Why no CA in a CA file signed the presented certificate. */
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';

@@ -1,4 +1,4 @@
-/** Whether a text in which no fault was found may be called healthy. */
+/** Whether a text without a finding shows a healthy cluster or an unexplained complaint. */
 
 import { unique } from '../../base/unique.ts';
 import { anyCaseOf } from '../any-of.ts';
@@ -7,7 +7,7 @@ import type { Cause, RuleMatch } from '../causes/types.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
 import { quoteStatement, suggestCauses } from './support.ts';
 
-/** Id of what is found where a user writes of trouble and no line has its cause. */
+/** Reported if the user complains and no line shows a cause. */
 export const NOT_SHOWN: CauseId = 'cause-not-shown';
 const MAX_QUOTES = 3;
 
@@ -27,13 +27,13 @@ const findLastRow = (lines: readonly LogLine[], pattern: RegExp): number =>
     ...lines.flatMap(({ message, raw, row = 0 }) => (pattern.test(message) || pattern.test(raw) ? row : [])),
   );
 
-/** A log of a member that started and does not serve yet, or that has stopped, shows no fault and no health. */
+/** A member that does not serve yet, or has stopped, does not count as healthy. */
 export const showsHealth = ({ lines }: Pick<Evidence, 'lines'>): boolean =>
   findLastRow(lines, WELL) > findLastRow(lines, STOPPED);
 
 /**
- * What a user writes of trouble. A question alone may be about something harmless.
- * @returns the possible causes that those sentences suggest; [] for a text without trouble
+ * Finds the user's complaints. A question alone may be about something harmless.
+ * @returns the possible causes that they suggest
  */
 export function matchComplaints({ told = [] }: Pick<Evidence, 'told'>, causes: readonly Cause[]): RuleMatch[] {
   const trouble = told.filter(({ event }) => event === 'complains' || event === 'repeats');

@@ -1,4 +1,4 @@
-/** What users tell of, and the words for it. A sentence may tell of several events. */
+/** Phrases with which users describe events. A sentence may mention several. */
 import { anyOf } from '../any-of.ts';
 import type { UserEvent } from './types.ts';
 
@@ -13,7 +13,7 @@ const SOME = String.raw`(?:[\w/'’.-]+ ){0,5}?`;
 const of = (text: string): RegExp => new RegExp(text, 'iu');
 const inAnyLanguage = (phrases: readonly RegExp[]): RegExp => anyOf(phrases, 'iu');
 
-/** The past, or what came before: a plan or a question is no event. Names are lists of what is written for one event. */
+/** Only past events count, not plans or questions. */
 export const EVENTS: Readonly<Partial<Record<UserEvent, RegExp>>> = {
   restored: inAnyLanguage([
     of(String.raw`\b(?:restored|restoring|recovered|reverted|reverting|imported|loaded) ${SOME}${SAVED}\b`),
@@ -151,11 +151,11 @@ const TROUBLE = inAnyLanguage([
   /\b(?:can['’]?t|cannot|can not|could(?: not|n['’]?t)|won['’]?t|doesn['’]?t|does not|do not|don['’]?t|didn['’]?t|did not|isn['’]?t|is not|are not|aren['’]?t|not able|never|no longer)\b/,
   /Fehler|Problem|geht nicht|funktioniert nicht|startet nicht|erreur|ne (?:marche|fonctionne|démarre) pas|ошибк|не (?:работает|запускается|могу)|错误|失败|报错|无法|不能|异常/,
 ]);
-/** "No problem", "all members are healthy": said of what is well. */
+/** Negated trouble: "no problem", "without errors". */
 const WELL =
   /\b(?:no|without(?: any)?|zero) (?:errors?|problems?|issues?|trouble)\b|\bnot? (?:longer )?(?:a )?problem\b/giu;
 
-/** Asks what something means, or guesses at its reason: the trouble is in other sentences, if there is any. */
+/** A question or guess about the reason, rather than a complaint. */
 const GUESS = /\b(?:could|might|may|is (?:this|it|that)|does (?:this|it|that) mean|should (?:I|we))\b[^?]*[?？]\W*$/i;
 
 export const complains = (sentence: string): boolean =>

@@ -1,9 +1,9 @@
-/** Tells the sentences of a user from logs, commands and settings in one pasted text. */
+/** Separates the user's prose from logs, commands and settings in a pasted text. */
 
 import { isStart } from '../log/rejoin.ts';
 import { findSettings } from '../log/settings-block.ts';
 
-/** Templates of issue trackers ask for what was expected to happen: it did not. */
+/** The "expected behavior" section of an issue template describes what did not happen. */
 
 const EXPECTED =
   /^\W*(?:(?:what|which)\b.{0,30}\bexpect\w*|expected?\b(?: \w+){0,2}|what should (?:have )?happen\w*|(?:erwartetes|gewünschtes) (?:Verhalten|Ergebnis)|comportement attendu|ожидаем\S+ (?:поведение|результат)|期望(?:结果|行为)|预期(?:结果|行为)?)\b.{0,40}$/iu;
@@ -11,7 +11,7 @@ const MARKED = /^\s*(?:#{1,6}\s|\*\*|__)/;
 const TEMPLATE_HEADING = /^\s*(?:#{1,6}\s+\S|\*\*[^*]+\*\*:?\s*$|[A-Z][\w ]{2,40}(?:\?|:)?\s*$)/;
 const MAX_HEADING_LENGTH = 80;
 
-/** @returns for each row, whether it stands below such a heading. A log there is what happened. */
+/** @returns for each row, whether it is in such a section */
 export function findExpected(rows: readonly string[]): boolean[] {
   let isExpected = false;
   let isMarked = false;
@@ -29,22 +29,22 @@ export function findExpected(rows: readonly string[]): boolean[] {
 
 const FENCE = /^\s*(?:`{3,}|~{3,})/;
 
-/** The user's own voice, in a few languages. Programs do not speak of themselves so. */
+/** First-person words and greetings in a few languages, which programs do not print. */
 const VOICE =
   /(?<![\w'’-])(?:I|i|[Ii]'(?:m|ve|d|ll)|I’(?:m|ve|d|ll)|[Ww]e(?:'(?:re|ve|d))?|[Mm]y|[Oo]ur|me|anyone|anybody|[Hh]i(?: all| there|,)|[Hh]ello|[Hh]ey|[Tt]hanks|[Tt]hank you|[Hh]elp me|[Aa]ny (?:ideas?|help|hints?)|[Ii]ch|[Ww]ir|[Mm]ein(?:e[mnrs]?)?|[Uu]nser(?:e[mnrs]?)?|[Hh]allo|[Jj]e|[Jj]'ai|[Nn]ous|[Mm]on|[Nn]otre|[Bb]onjour)(?![\w'’-])|(?<!\p{L})(?:[Яя]|[Мм]ы|[Уу] (?:меня|нас)|[Пп]ривет|[Пп]омогите|[Пп]одскажите)(?!\p{L})|我|请问|大家|为什么|怎么|如何|吗[？?]/u;
 const QUESTION =
   /^(?:[-*>\s\d.)]*)(?:what|why|how|when|where|which|who|is|are|do|does|did|can|could|should|would|has|have|any|was|wie|warum|was|kann|woran|comment|pourquoi|est-ce|как|почему|что)(?![\w-])[^{}=]*\?\W*$/iu;
 
-/** A message has its reason behind a colon, or is of one of the tools around etcd. */
+/** A program's message has a reason after a colon, or a known beginning. */
 const MESSAGE =
   /:\s+\S|^\s*(?:Job for|Unit |The connection to the server|Failed to (?:start|stop|restart|enable)|Error\b|Warning\b|Usage\b|Unfortunately, an|It seems like the kubelet|This error is likely|We recommend|Created symlink|command terminated|Done\b)/i;
-/** So begin errors, and the titles of reports about them. */
+/** How errors, and the titles of bug reports, begin. */
 const FAILURE =
   /^\W*(?:can(?:['’]?t|not)|could|unable|fail\w*|invalid|no |unknown|unexpected|missing|permission|connection|received|got)\b/i;
-/** Prompts, settings, tables, stack frames, brackets and paths at the begin. */
+/** Prompts, settings, tables, stack frames, and rows that begin with a bracket or path. */
 const OTHER =
   /^\s*(?:[$%>❯➜] ?(?:sudo|etcd|\.?\/|\w+ --?\w)|\[?[\w.+-]{1,32}@[\w.-]+[: ~]|[\w.-]+:\s*$|- ?[\w.-]+:|[\w.-]+\s*=|[{}[\]<+|]|at \S+\(|\/[\w.-]+\/|sudo |curl |etcdctl |kubectl |docker |systemctl |journalctl |#!|https?:\/\/\S+$)|\S+ {2,}\S+ {2,}\S|\.go:\d| ==> /;
-/** Also what a user writes about one. */
+/** Flags occur in commands, but also in prose about them. */
 const HAS_FLAG = /\s--[a-z]/;
 const SPEAKS = /(?<![\w'’-])(?:I|[Ww]e)(?:['’](?:m|ve|d|ll|re))? [a-z]/;
 const WORD = /^[("'“«*_`]*\p{L}[\p{L}'’-]*[)"'”»*_`.,;:!?…]*$/u;
@@ -68,7 +68,7 @@ const HEADING =
   /^(?:[\p{L}/]+ ){0,3}(?:logs?|outputs?|messages?|errors?|stack ?trace|config(?:uration)?)(?: (?:is|are))? ?:?$/iu;
 /** Marks of lists, quotes and emphasis. */
 const MARKS = /^(?:\s*(?:>\s|[*_#]+|[-•]\s|\d+[.)]\s))+\s*/;
-/** What a sentence quotes says nothing of who wrote it. */
+/** Quoted text does not show who wrote the sentence. */
 const QUOTATION = /`[^`]+`|(?<=\s)["“][^"”]+["”]/g;
 
 const listWords = (text: string): string[] => text.trim().split(/\s+/);
@@ -78,7 +78,7 @@ const hasOwnVoice = ({ text, isOther }: Row): boolean =>
   listWords(text).length > (text.trimEnd().endsWith(':') ? 1 : 2) &&
   (VOICE.test(text) || QUESTION.test(text));
 
-/** Most of it are plain words. Chinese has no blanks between them. */
+/** Mostly plain words. Chinese has no spaces between them. */
 function readsAsSentence({ text, isOther, isFenced }: Row, follows: boolean, isTitle: boolean): boolean {
   if (isFenced || isOther) return false;
   if (HEADING.test(text)) return true;
@@ -109,8 +109,8 @@ function readRows(rows: readonly string[]): Row[] {
 
 /**
  * @param rows of a short paste
- * @returns for each row, whether a user wrote it. A text without the user's voice, a fence or a log has no sentences: it may be a message
- * whose program is not known.
+ * @returns for each row, whether the user wrote it. Without first-person words, a code fence or a log, nothing counts
+ * as prose: it may be a message of an unknown program.
  */
 export function findProse(rows: readonly string[]): boolean[] {
   const all = readRows(rows);

@@ -1,15 +1,13 @@
-/** Turns the sentences around a pasted log into facts. */
+/** Extracts events from the user's sentences around a pasted log. */
 import { cleanLine } from '../../base/clean.ts';
 import { complains, EVENTS, isQuestion, UNREAL } from './events.ts';
 import type { UserEvent, UserStatement } from './types.ts';
 
 const MAX_QUOTE_LENGTH = 160;
-/** A longer row is no sentence. */
 const MAX_SENTENCE_LENGTH = 1000;
-/** More sentences are a book. */
 const MAX_SENTENCES = 200;
 
-/** A row ends a sentence if it says so, or if the next one begins anew. */
+/** A sentence ends at punctuation, or where the next row starts a new one. */
 const ENDS =
   /(?<=[.!?][)"'”*_]*)(?<!\b(?:e\.g|i\.e|etc|vs|z\.B|ca)\.)\s+(?=\S)|(?<=:)\n|(?<=[。！？；])|\n(?=\s*(?:[-*>#\p{Lu}]|\d+[.)]))/u;
 
@@ -47,7 +45,7 @@ function readVersions(sentence: string): UserStatement['versions'] {
   };
 }
 
-/** A host's name in a sentence has a digit or a dot, or it would be a word: "on pi2", "the node kiln3.lan". */
+/** Requires a digit, to tell a host name from a word: "on pi2", "the node kiln3.lan". */
 const HOST =
   /\b(?:on|node|host|server|machine|master|member|vm|of|to|auf|sur|на)\s+[`"'*]?((?=[\w.-]*[a-z])(?=[\w.-]*\d)[a-z][\w-]*(?:\.[\w-]+)*|\d{1,3}(?:\.\d{1,3}){3})(?![\w:/])/i;
 /** Numbers are also in names of programs, releases and distributions. */

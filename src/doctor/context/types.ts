@@ -1,9 +1,13 @@
 /** What a user writes around a pasted log. */
 
 /**
- * restored: a snapshot, a backup or an earlier state of the machine. host-remade: installed again, replaced or cloned. repeats: the trouble
- * comes again and again. busy: it comes with other work on the hosts. works-elsewhere: it works with something else, or on another host. asks and complains: nothing happened, but
- * something is wrong for this user.
+ * Events that the user mentions.
+ * - restored: a snapshot, a backup or an earlier state of the machine.
+ * - host-remade: reinstalled, replaced or cloned.
+ * - repeats: the problem recurs.
+ * - busy: it coincides with other load on the hosts.
+ * - works-elsewhere: it works with another client or host.
+ * - asks, complains: not events, but signs that the user has a problem.
  */
 export type UserEvent =
   | 'restored'
@@ -24,12 +28,12 @@ export type UserEvent =
   | 'asks'
   | 'complains';
 
-/** A user's word, which is never measured: it supports a cause and proves none. */
+/** An unverified statement: it can support a cause, but never prove one. */
 export interface UserStatement {
   event: UserEvent;
   /** The sentence, cleaned and shortened. */
   quote: string;
-  /** Of an upgrade or downgrade, as written. `program`: whose they are, in small letters, if the sentence names it. */
+  /** The versions of an upgrade or downgrade, as written. `program` is in lowercase. */
   versions?: { from?: string; to?: string; program?: string };
   /** Host that the sentence names. */
   host?: string;

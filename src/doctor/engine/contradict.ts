@@ -1,4 +1,4 @@
-/** Takes back what newer facts of the same text contradict. One sentence about it stays in the report. */
+/** Drops matches that later output in the same text contradicts. The report keeps one sentence about each. */
 
 import { cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -10,8 +10,8 @@ import { listLater, nameHost, nameSubject } from '../printed/later.ts';
 import { findCause } from './finding.ts';
 
 /**
- * @param lines later ones may tell of the same fault
- * @returns what the text shows instead; undefined if the suspicion holds
+ * @param lines further lines about the same fault
+ * @returns what the text shows instead; undefined if the match stands
  */
 export function findContradiction(
   { ruledOutBy = [], blocksRequests }: Pick<Cause, 'ruledOutBy' | 'blocksRequests'>,
@@ -28,7 +28,7 @@ export function findContradiction(
     .find((shown) => shown !== undefined);
 }
 
-/** Whether a sign of a contradicted cause is over with it: it is about the same host, and the text shows the end of both. */
+/** Whether a symptom ended with its contradicted cause: both are about the same host, and the contradiction comes after both. */
 export function isOverWith(cause: RuleMatch, sign: RuleMatch, evidence: Evidence, causes: readonly Cause[]): boolean {
   const hosts = (cause.lines ?? []).map((line) => nameSubject(cause, line, evidence));
   const isSame = (sign.lines ?? []).every((line) => {

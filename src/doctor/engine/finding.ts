@@ -1,4 +1,4 @@
-/** Builds findings from observations. */
+/** Builds findings from rule matches. */
 
 import { clean, cleanLine } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -73,7 +73,7 @@ export function createFinding(cause: FixableCause, observations: readonly RuleMa
   };
 }
 
-/** For sentences without their value. */
+/** Fallbacks for missing values in sentences. */
 const UNNAMED = { address: t`that address`, name: t`the dialled name`, remote: t`the other end` };
 
 /** Replaces `{name}` by its value, or by the name in capitals for the user to fill in. */
@@ -82,7 +82,7 @@ const fillTemplate = (text: string, values: Record<string, string>, shown: (valu
     values[name] === undefined ? name.toUpperCase() : shown(values[name]),
   );
 
-/** A certificate that was only seen on a connection is in no file here. */
+/** A certificate that was only seen on a connection has no file to read. */
 const readFromSender = (command: string, { file, sender }: Record<string, string>): string =>
   file === undefined && sender !== undefined
     ? command.replace(

@@ -1,4 +1,4 @@
-/** Matches the line rules of causes and symptoms against log lines. */
+/** Matches the patterns of causes and symptoms against log lines. */
 
 import { t } from '../../base/language.ts';
 import type { Detectable, Pattern, Remedy, RuleMatch } from '../causes/types.ts';
@@ -6,7 +6,7 @@ import type { LogLine } from '../evidence.ts';
 
 const MAX_QUOTE_LENGTH = 240;
 
-/** Returns one observation for each rule, host and text. */
+/** Returns one match for each pattern, host and summary. */
 export const matchPatterns = (entries: readonly Detectable[], lines: readonly LogLine[]): RuleMatch[] =>
   entries.flatMap(({ id, patterns = [] }) =>
     patterns.flatMap((pattern) => applyPattern(pattern, lines)).map((match) => ({ ...match, id })),
@@ -49,8 +49,8 @@ export function applyPattern(rule: Pattern, lines: readonly LogLine[]): Omit<Rul
 }
 
 /**
- * Only what etcd or its client reports in its own words counts as measured. Other programs use the same words for other things, and
- * a field may quote anything.
+ * Only the message of etcd or its client can prove a cause. Other programs use the same words for other things, and a
+ * field may quote anything.
  */
 const isOwnStatement = (rule: Pattern, line: LogLine): boolean =>
   rule.certainty === 'proved' &&
@@ -66,10 +66,10 @@ function matchLine(rule: Pattern, line: LogLine, lines: readonly LogLine[]): Reg
   return match !== null && (rule.when === undefined || rule.when(line, match, lines)) ? match : null;
 }
 
-/** Flags and keys hold the words of errors: --max-snapshots, --skip-hash-check, corrupt-check-time. */
+/** Setting names contain words of errors: --max-snapshots, --skip-hash-check, corrupt-check-time. */
 const SETTING_NAME = /(?<![\w-])(?:--?[a-z]\w*(?:-\w+)+=?|[a-z]\w*(?:-\w+)+["']?\s?[:=])/g;
 
-/** A match within the name of a setting says only that somebody uses it. */
+/** Ignores a match inside the name of a setting. */
 function matchMessage(pattern: RegExp, text: string): RegExpExecArray | null {
   const match = pattern.exec(text);
   const isName = [...(match === null ? [] : text.matchAll(SETTING_NAME))].some(
@@ -115,7 +115,7 @@ export function quoteLine(line: LogLine): string {
   return `${host}${text}${times}`;
 }
 
-/** In the letters that were pasted. */
+/** Restores the letter case of the pasted text. */
 function quoteLetters(text: string, { letters }: LogLine): string {
   if (letters === undefined) return text;
   return letters === 'small' ? text.toLowerCase() : text.toUpperCase();
@@ -140,8 +140,8 @@ const fillSummary = (template: string, match: RegExpExecArray, line: LogLine): s
     .replace(/\$(\d)/g, (_, group: string) => match[Number(group)] ?? '');
 
 /**
- * The named groups of a match are values of the fix. A group may have its name only once in a pattern, so a second one has a number
- * behind it. A value at the end of a quoted message has no part of its quotation mark.
+ * Named groups become the values of the remedy. A name can occur only once in a pattern, so a trailing digit is
+ * dropped, as is a closing quote after a value.
  */
 export const getNamedGroups = ({ groups = {} }: RegExpExecArray): Record<string, string> =>
   Object.fromEntries(

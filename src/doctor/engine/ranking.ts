@@ -55,10 +55,7 @@ const isRival = ({ id }: RuleMatch, other: RuleMatch, causes: readonly Cause[]):
   !leadsDirectlyTo(causes, id, other.id) &&
   !leadsDirectlyTo(causes, other.id, id);
 
-/**
- * Decides how certain a cause is. Rules only say what a message is: the statement of a fault, its usual sign, or one of several.
- * Proved is what was measured, or what etcd says of itself, if no other cause explains the same line.
- */
+/** A match stays proved only if no rival cause explains the same line. */
 export const decideCertainties = (observed: readonly RuleMatch[], causes: readonly Cause[]): RuleMatch[] => {
   const byLine = new Map<unknown, RuleMatch[]>();
   for (const each of observed)
@@ -72,7 +69,7 @@ export const decideCertainties = (observed: readonly RuleMatch[], causes: readon
   });
 };
 
-/** A program’s last words outrank its warnings before. */
+/** A fatal line outranks earlier warnings. */
 const isLast = ({ lines = [] }: RuleMatch): boolean =>
   lines.some(({ level, message }) => level === 'fatal' || message.startsWith('panic: '));
 
@@ -104,7 +101,7 @@ export function listFatalCauses(
   const all = observed.filter(isFatal);
   const getTime = ({ lines = [] }: RuleMatch): number =>
     lines.reduce((last, { at = 0, lastAt = at }) => Math.max(last, lastAt), 0);
-  // The log also has the start before, whose fault may be fixed by now.
+  // The log also covers earlier starts, whose faults may be fixed by now.
   const isOutdated = (each: RuleMatch): boolean =>
     all.some((other) => other.hosts[0] === each.hosts[0] && getTime(other) > getTime(each));
   return new Set(all.filter((each) => !isOutdated(each)).map(({ id }) => id));

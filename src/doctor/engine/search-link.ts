@@ -1,7 +1,4 @@
-/**
- * Where the answer to a message that has no rule here can be found: others have reported most of them, and the threads have what helped.
- * The program opens nothing itself. Pure.
- */
+/** Builds search links for messages that no rule explains, because other users' reports often have the fix. Nothing is opened. */
 import { HIDDEN } from '../../base/secrets/hide.ts';
 import { isSecretName } from '../../base/secrets/names.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
@@ -12,10 +9,10 @@ const MAX_LINKS = 2;
 /** A long log may have thousands of lines that nothing explains. */
 const MAX_TRIED = 50;
 
-/** The address is sent to others, so it is stricter than what is shown: a value in quotation marks may be anything. */
+/** The query goes to a third party, so all quoted values are removed. */
 const VALUE = /"[^"]*"|`[^`]*`|“[^”]*”|(?<![\w])'[^']*'(?!\w)/g;
 
-/** Names, addresses, paths, versions and numbers are the user’s own: they would find nothing, and are nobody else’s business. */
+/** Names, addresses, paths, versions and numbers are private, and would match no other report. */
 const WORD = /^[("'“‘`[]*([A-Za-z]+(?:['’](?:t|s|re|ve))?)[)"'”’`\].,;:!?]*$/;
 const isBegin = (token: string): boolean => /^[([]/.test(token);
 const isEnd = (token: string): boolean => /[:;!?)\]]$/.test(token);
@@ -35,7 +32,7 @@ function listPhrases(message: string, names: ReadonlySet<string>): string[][] {
   return phrases.filter((phrase) => phrase.length > 0);
 }
 
-/** A search engine’s words: what stands together in quotation marks. Undefined if the message has too few of its own. */
+/** Quotes each phrase. Undefined if too few words remain. */
 export function buildQuery(message: string, names: ReadonlySet<string> = new Set()): string | undefined {
   const phrases = listPhrases(message, names);
   const longest = phrases.toSorted((a, b) => b.length - a.length)[0] ?? [];
@@ -54,10 +51,10 @@ export function listSearchLinks(
 ): string[] {
   const names = [...members.map(({ name }) => name), ...all.flatMap(({ host }) => host ?? [])];
   const own = new Set(names.map((name) => name.toLowerCase()));
-  // A user's own words stand in no other report.
+  // The user's prose occurs in no other report.
   const queries = lines
     .filter(({ isProse }) => isProse !== true)
-    // Of equally severe ones the last has the reason.
+    // Among equally severe lines, the last one has the reason.
     .toReversed()
     .toSorted((a, b) => (SEVERITY[b.level ?? ''] ?? 0) - (SEVERITY[a.level ?? ''] ?? 0))
     .slice(0, MAX_TRIED)

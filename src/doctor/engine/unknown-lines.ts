@@ -23,7 +23,7 @@ export function collectUnknownLines(
   // A short paste may contain both a rejoined line and its first part.
   const heads = lines.length > MAX_PASTE_LINES ? [] : [...known].map(({ raw }) => raw);
   const isKnown = (line: LogLine): boolean => known.has(line) || heads.some((raw) => line.raw.startsWith(raw));
-  // Rows that may belong together are there by themselves, too.
+  // Joined rows are also present as separate lines.
   const rows = lines.length > MAX_PASTE_LINES ? [] : lines.map(({ raw }) => raw);
   const isJoined = ({ raw }: LogLine): boolean => rows.some((row) => row.length < raw.length && raw.startsWith(row));
   const printed = lines.filter((line) => !line.isProse && !line.isSetting && !isJoined(line));
@@ -51,7 +51,7 @@ export function collectUnknownLines(
   };
 }
 
-/** A typed command with what it printed: the lines are there by themselves, too. */
+/** A command joined with its output, whose rows are also separate lines. */
 const WITH_OUTPUT =
   /^(?:\[?[\w.+-]{1,32}@[\w.-]{1,64}[: ][^#$%>]{0,100}[#$%>]|[$#]) (?:sudo )?(?:etcdctl|kubectl|curl|systemctl|docker) /;
 
@@ -59,7 +59,7 @@ const WITH_OUTPUT =
 const ADVICE =
   /\b(?:please (?!report|file|see|wait|find|help|contact)\w+|you (?:need|must|should|have) to?\b|(?:must|should|needs? to) be (?:set|given|specified|enabled|disabled|configured|provided)|try (?:again )?(?:with|using|to|running|setting)|(?:use|set|add|run|specify) (?:the )?["'`-]{1,2}[\w-]+|instead\b)/i;
 
-/** Also what Patroni reports as it goes along. */
+/** Includes Patroni's progress messages. */
 const isUnderstood = ({ program, level, message }: LogLine): boolean =>
   program !== 'unknown' || level !== undefined || /\bINFO: /.test(message);
 

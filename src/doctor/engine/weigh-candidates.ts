@@ -20,7 +20,7 @@ type Subject =
 /** `text` is the evidence for it. */
 type Shown = Partial<Record<Subject, { holds: boolean; text?: string }>> & { target?: string };
 
-/** Each is the lack of one thing, and matters only where the others are there. */
+/** Causes in which one thing is missing while the others are present. */
 const LACKS: Readonly<Partial<Record<CauseId, readonly [lacking: Subject, ...needed: Subject[]]>>> = {
   'client-dials-peer-port': ['client port dialled'],
   'http-to-tls-port': ['dialled with TLS', 'served with TLS'],
@@ -171,7 +171,7 @@ const readShown = memoize((evidence: Evidence): Shown => {
 });
 
 export interface Weight {
-  /** ruled out: the text shows otherwise. decided: it shows all that makes this cause. */
+  /** ruled out: the text contradicts the cause. decided: it shows all of its conditions. */
   verdict: 'ruled out' | 'open' | 'supported' | 'decided';
   evidence: string[];
   /** Of the fix. */

@@ -1,4 +1,4 @@
-/** Chooses the smallest run of this program that fixes the findings; the others need manual steps. Pure. */
+/** Chooses the smallest run of this program that fixes the findings; the others need manual steps. */
 import type { CauseId } from '../causes/ids.ts';
 import type { Evidence } from '../evidence.ts';
 import type { Diagnosis, Finding } from '../types.ts';
@@ -19,7 +19,7 @@ const DUE: ReadonlySet<string> = new Set<CauseId>([
   'host-renewal-failed',
 ]);
 
-/** Fixes that an embedded cluster cannot have. */
+/** Fixes that need a profile. */
 const OF_PROFILE: readonly Finding['fix']['by'][] = ['new-ca', 'names'];
 
 /**

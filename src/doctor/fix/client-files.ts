@@ -1,11 +1,11 @@
-/** Where the programs that set up etcd keep the files that a client of it needs. Pure. */
+/** Where the programs that set up etcd keep the files that a client of it needs. */
 
 import type { Evidence } from '../evidence.ts';
 import { judgeOnce } from '../log/whole-text.ts';
 import { listPlatforms } from './platform.ts';
 
 export interface ClientFiles {
-  /** Of the program that made them. */
+  /** The program that created the files. */
   owner: string;
   ca: string;
   certificate: string;
@@ -53,7 +53,7 @@ const isOfKubeadm = judgeOnce((lines) =>
   ),
 );
 
-/** Of a pasted text only. Undefined: not known, or etcdctl has them there by itself (OpenShift, RKE). */
+/** Only for pasted text. Undefined if unknown, or if etcdctl is preconfigured there (OpenShift, RKE). */
 export function findClientFiles(evidence: Pick<Evidence, 'door' | 'lines' | 'manager'>): ClientFiles | undefined {
   const platforms = listPlatforms(evidence);
   const { kind, name = '' } = evidence.manager ?? {};

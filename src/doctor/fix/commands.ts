@@ -1,6 +1,6 @@
 /**
- * Fills known values of the cluster into the catalogue's commands: files that the evidence names, the member's unit, data
- * directory, user, id and URLs, and the client's endpoints and credentials. Pure.
+ * Fills known values of the cluster into the catalog's commands: files that the evidence names, the member's unit, data
+ * directory, user, id and URLs, and the client's endpoints and credentials.
  */
 
 import { cleanLine } from '../../base/clean.ts';
@@ -70,7 +70,7 @@ export function fillCommands<D extends Filled>(diagnosis: D, given: Evidence): D
   return { ...diagnosis, findings: diagnosis.findings.map(fill), harmless: diagnosis.harmless.map(fill) };
 }
 
-/** A pasted text names the files of its client, or what keeps them. */
+/** Assumes the installer's client files unless the text names others. */
 function withUsualFiles(evidence: Evidence): Evidence {
   const files = readClientFiles(evidence.lines) === undefined ? findClientFiles(evidence) : undefined;
   if (files === undefined) return evidence;
@@ -204,7 +204,7 @@ function ofMember(command: string, member: MemberEvidence, evidence: Evidence, s
 /** Paths and accounts of a host, which a container may have elsewhere. */
 const OF_HOST = /\/var\/lib\/etcd\b|\/etc\/etcd\b|\bchown etcd:/;
 
-/** What etcdctl does there, as the API of Talos has it. */
+/** The talosctl equivalents of etcdctl commands. */
 const TALOS: readonly (readonly [RegExp, string])[] = [
   [/^etcdctl .*\bmember list\b.*/, 'talosctl -n NODE etcd members'],
   [/^etcdctl .*\bmember remove (\S+).*/, 'talosctl -n NODE etcd remove-member $1'],
@@ -224,7 +224,7 @@ function toTalos(command: string): string {
 /** Only the container has the program. */
 const IN_CONTAINER: readonly ManagerKind[] = ['static-pod', 'etcd-manager', 'container', 'rke', 'k0s', 'k3s'];
 
-/** The same on Windows. What neither has a counterpart nor runs there is left out. */
+/** Windows equivalents. A command that has none and does not run there is left out. */
 const ON_WINDOWS: readonly (readonly [RegExp, string])[] = [
   [/^sudo ss .*/, 'netstat -ano | findstr LISTENING'],
   [/^ip -brief address$/, 'ipconfig'],
@@ -241,7 +241,7 @@ function toWindows(command: string): string {
   return RUNS_ON_WINDOWS.test(command) ? command : '';
 }
 
-/** Leaves out, as '', what is wrong where something else than a service of the host starts etcd. */
+/** Adapts a command to the service manager. Returns '' if it does not apply. */
 function ofManager(command: string, manager: Manager | undefined, said: string): string {
   const { kind, name = '' } = manager ?? {};
   if (kind === 'systemd' || kind === 'openrc') return command;
@@ -259,12 +259,12 @@ function ofManager(command: string, manager: Manager | undefined, said: string):
           .replace(/\/var\/lib\/etcd(?![\w/-])/g, '/var/lib/rancher/k3s/server/db/etcd')
           .replace(/(?<=\/rancher\/)k3s/g, name.startsWith('rke2') ? 'rke2' : 'k3s')
       : command;
-  // What the error itself names is there, wherever etcd runs.
+  // A path that the error names exists, wherever etcd runs.
   const own = kind === undefined ? text.replace(/(?<=\s)\/\S+/g, (path) => (said.includes(path) ? '' : path)) : text;
   return OF_HOST.test(own) ? '' : text;
 }
 
-/** etcdctl of the image, which has the client's files. A snapshot would be saved within the container. */
+/** Runs etcdctl in etcd's container, which has the client files. Not for snapshots, which would be saved inside it. */
 function inItsContainer(command: string, { manager, lines }: Evidence): string {
   const { kind, name } = manager ?? {};
   if (!command.startsWith('etcdctl ') || /\bsnapshot\b/.test(command)) return command;

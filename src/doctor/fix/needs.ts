@@ -1,4 +1,4 @@
-/** Which steps of a fix may be shown: those whose needs are known to hold. What is not known has to be checked first. */
+/** Shows a step only if its preconditions are known to hold, and otherwise how to check them. */
 
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -51,7 +51,7 @@ const checkMembers = (): Check => ({
   withProfile: 'etcd-wizard health PROFILE --once',
 });
 
-/** With the way that follows, for those who cannot let the doctor ask the members. */
+/** Also outlines the procedure, for users who cannot let the doctor inspect the members. */
 const checkOthers = (): Check => ({
   ...checkMembers(),
   words: [
@@ -144,7 +144,7 @@ export function judgeSituation(evidence: Evidence, observations: readonly RuleMa
   };
 }
 
-/** In the place of steps that cannot be shown yet stand their checks. */
+/** Replaces each step whose preconditions are unknown with the checks for them. */
 export function selectSteps(steps: readonly RemedyStep[], { holds, getCheck }: Situation, kind: keyof Check): string[] {
   return unique(
     steps.flatMap((step) => {

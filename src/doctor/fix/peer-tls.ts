@@ -1,4 +1,4 @@
-/** Commands that change peer URLs from http to https, in the order of {@link orderPeerTlsSteps}. Pure. */
+/** Commands that change peer URLs from http to https, in the order of {@link orderPeerTlsSteps}. */
 
 import { posix } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
@@ -179,7 +179,7 @@ function settingLines(name: string, settings: PeerTlsStep['settings'], evidence:
   return [`# on ${name}${place}: ${ENDS[kind]}`, ...settings.map(line)];
 }
 
-/** Replaces the catalogue's general commands by the steps for this cluster. */
+/** Replaces the catalog's general commands by the steps for this cluster. */
 export function addPeerTlsCommands(diagnosis: Diagnosis, evidence: Evidence): Diagnosis {
   if (!diagnosis.findings.some(({ fix }) => fix.by === 'peer-tls')) return diagnosis;
   const commands = formatPeerTlsCommands(planPeerTls(evidence), evidence);

@@ -1,9 +1,9 @@
-/** What a pasted text shows around etcd beside its service manager. Steps are chosen by it. */
+/** Detects platforms that need their own remedies. */
 
 import type { Evidence } from '../evidence.ts';
 import { judgeOnce } from '../log/whole-text.ts';
 
-/** minikube: a cluster for tests. openshift: gives pods users of its own. localhost: the name that each host has to know itself. */
+/** minikube is a test cluster, openshift assigns its own users to pods, and localhost stands for a host that cannot resolve that name. */
 export type Platform = 'microk8s' | 'minikube' | 'openshift' | 'kubespray' | 'localhost';
 
 const MARKERS: readonly (readonly [Exclude<Platform, 'localhost'>, RegExp])[] = [
@@ -17,7 +17,7 @@ const detectPlatforms = judgeOnce((lines): Platform[] =>
   MARKERS.filter(([, sign]) => lines.some(({ raw }) => sign.test(raw))).map(([name]) => name),
 );
 
-/** Of a text only: the hosts of a cluster are asked themselves. */
+/** Platforms are detected only in pasted text. */
 export const listPlatforms = (
   { door, lines }: Pick<Evidence, 'door' | 'lines'>,
   observations: readonly { values?: Record<string, string> }[] = [],

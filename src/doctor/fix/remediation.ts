@@ -1,4 +1,4 @@
-/** What a replay has to fix beyond the files of its cluster, derived from evidence and findings. Pure. */
+/** What a replay has to fix beyond the files of its cluster, derived from evidence and findings. */
 
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';

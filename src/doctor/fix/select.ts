@@ -106,7 +106,7 @@ function nameRemotes(step: RemedyStep, { remotes }: Situation): RemedyStep[] {
   ];
 }
 
-/** Steps with needs are what this program does itself. */
+/** This program's commands replace the manual steps that have preconditions. */
 function replaceMemberSteps(usual: readonly RemedyStep[], own: readonly RemedyStep[]): RemedyStep[] {
   const first = usual.findIndex((step) => typeof step !== 'string');
   const others: RemedyStep[] = usual.filter((step) => typeof step === 'string');

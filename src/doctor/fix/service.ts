@@ -1,17 +1,17 @@
-/** Commands for what starts etcd on a host: a unit of systemd, a service of OpenRC, a container or a pod. Pure. */
+/** Commands for what starts etcd on a host: a unit of systemd, a service of OpenRC, a container or a pod. */
 
 import { cleanLine } from '../../base/clean.ts';
 import { quote } from '../../base/quote.ts';
 import type { MemberEvidence } from '../evidence.ts';
 import type { Platform } from './platform.ts';
 
-/** Its commands. Each is '' where there is no such command, or where what starts etcd is not known. */
+/** Each command is '' if it does not exist, or if the service manager is unknown. */
 export interface Service {
   status: string;
   start: string;
   stop: string;
   restart: string;
-  /** Has its files read again. */
+  /** Reloads the service's files. */
   reload: string;
   /** How it starts etcd: command line, variables, limits. */
   settings: string;
@@ -149,7 +149,7 @@ const WINDOWS: Service = {
   all: 'Get-Process etcd',
 };
 
-/** Of kOps: a pod of the host, which starts etcd within itself and writes to a file there. */
+/** kOps runs etcd inside this pod, which logs to a file on the host. */
 const ETCD_MANAGER: Service = {
   ...NONE,
   status: 'kubectl -n kube-system get pods -l k8s-app=etcd-manager-main -o wide',
@@ -165,7 +165,7 @@ const PLATFORM_SERVICES: Partial<Record<Platform, Service>> = { microk8s: create
 const toWord = (name: string | undefined): string | undefined =>
   name !== undefined && /^[\w@.:/\\-]{1,255}$/.test(name) ? quote(cleanLine(name)) : undefined;
 
-/** The catalogue without a cluster. */
+/** The default if no service manager is known. */
 export const USUAL_SERVICE = createUnit('etcd');
 
 export function describeService(

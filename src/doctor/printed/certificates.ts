@@ -53,7 +53,7 @@ function readRow(row: string, before: string): PrintedCertificate | undefined {
   return ca === undefined ? undefined : { isCa: ca === 'TRUE' };
 }
 
-/** Rows that a complete print of a certificate begins and ends with: what it has not between them, the certificate lacks. */
+/** Whether the output is complete, so that an absent field is really missing in the certificate. */
 const isComplete = (rows: readonly string[]): boolean =>
   rows.some((row) => /^Version: 3\b/.test(row)) && rows.filter((row) => /^Signature Algorithm:/.test(row)).length > 1;
 

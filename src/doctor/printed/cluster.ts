@@ -95,7 +95,7 @@ function readContainer(row: string): NonNullable<PrintedFacts['containers']> {
   return found === undefined ? [] : [{ name: found, isRunning: state === 'Running' || up === 'Up' }];
 }
 
-/** Members whose rows are equally long look like one line that a terminal has cut, and were joined. */
+/** Splits member rows of equal length, which were mistaken for one wrapped line and joined. */
 const BETWEEN_MEMBERS = /(?<=, (?:true|false|https?:\S{1,200}:\d{1,5})) ?(?=[0-9a-f]{15,16}, (?:un)?started, )/;
 
 export function readCluster({ command, rows: given }: PrintedOutput): PrintedFacts {

@@ -7,10 +7,7 @@ import { getPeer } from '../log/recovered.ts';
 import { findMemberAt, getMemberList, isIpAddress, isLoopback, memoize, parseUrl } from '../queries.ts';
 import type { Printed, PrintedFacts } from './types.ts';
 
-/**
- * Facts of the hosts in question, and what any host was told of the cluster. Empty if the place of a line in the text is not
- * known.
- */
+/** Later facts about the affected hosts or the cluster. Empty if a line's position in the text is unknown. */
 export function listLater(suspect: RuleMatch, evidence: Evidence, others: readonly LogLine[]): Printed[] {
   const { lines = [] } = suspect;
   const newest = [...lines, ...others].reduce((last, { row = Number.POSITIVE_INFINITY }) => Math.max(last, row), 0);
@@ -18,7 +15,7 @@ export function listLater(suspect: RuleMatch, evidence: Evidence, others: readon
     const host = nameHost(given, evidence);
     return lines.every((line) => {
       const subject = nameSubject(suspect, line, evidence);
-      // A client without a name dialled an address without a name: where only one host is known, it is that one.
+      // A client without a name dialed an address without a name: where only one host is known, it is that one.
       const isUnknown = line.host === undefined && isIpAddress(subject ?? '');
       return host !== undefined && host === (isUnknown ? getUnnamed(evidence) : subject);
     });
@@ -68,7 +65,7 @@ export const isSameUrl = (one: string, other: string): boolean =>
 
 /**
  * The member that has this URL.
- * @param from host on which it was dialled: a loopback address that no list has is its own
+ * @param from host on which it was dialed: a loopback address that no list has is its own
  */
 export function nameEndpoint(url: string, from: string | undefined, evidence: Evidence): string | undefined {
   const listed = evidence.members.filter(({ clientUrl = '', peerUrl = '' }) =>

@@ -8,7 +8,7 @@ const SERVER = /^(?:server[ _-]?auth|TLS Web Server Authentication|1\.3\.6\.1\.5
 const CLIENT = /^(?:client[ _-]?auth|TLS Web Client Authentication|1\.3\.6\.1\.5\.5\.7\.3\.2)$/i;
 /** A CA needs neither names nor these usages. */
 const OF_CA = /\bca\b|[_-]ca\b|authority|intermediate/i;
-/** More characters are no request. */
+/** Longer JSON is not a certificate request. */
 const MAX_JSON = 20_000;
 
 const listUsages = (all: readonly string[]): string[] =>

@@ -15,7 +15,7 @@ const NAMED_PROMPT =
 /** A mark alone, a container's "/ #", "bash-5.1#", "PS C:\>" */
 const PLAIN_PROMPT =
   /^(?:(?:ba)?sh-[\d.]+|\/\S{0,60} ?|PS [A-Z]:\S{0,200}|[A-Z]:\\\S{0,200}|[➜❯] +\S{1,60})?[#$%>❯➜]? *(?<command>\S.*)$/;
-/** No comment and no quotation begins so. */
+/** Neither comments nor quotations begin with it. */
 const DOLLAR = /^(?:\/\S{0,60} |(?:ba)?sh-[\d.]+)?\$ +(?<command>\S.*)$/;
 
 const SSH = /^ssh (?:-[pilJFo] ?\S+ |-\w+ )*(?:[\w.-]+@)?(?<host>[\w.-]+) +["']?(?<command>.+?)["']?$/;
@@ -80,10 +80,10 @@ const LOGS_HERE =
   /^(?:journalctl|(?:docker|podman|nerdctl|crictl)(?:[ -]compose)? .*logs|(?:cat|tail|less|more|head|grep|zgrep|zcat) |systemctl status|(?:\S*\/)?(?:etcd|k3s|k0s|rke2) |service |rc-service )/;
 /** The kubelet names a pod after its node, a stateful set gives it a number. */
 const POD = /^kubectl .*\blogs\b.* (?:pod\/)?(?:etcd-(?!\d+(?: |$))(?<node>[\w.-]+)|(?<pod>[\w.-]*etcd-\d+))(?: |$)/;
-/** What clients print tells of other hosts. */
+/** A client's output is about other hosts. */
 const CLIENTS: readonly Program[] = ['etcdctl', 'curl', 'openssl'];
 
-/** Its errors do not name what it asked. */
+/** Its errors do not name the endpoint. */
 const ASKED = /^curl .*?(?<target>https?:\/\/[^\s"'/]+)/;
 
 /** Tells from the prompts of a text which host printed a log line that does not name it, and what a client had asked. */
@@ -93,7 +93,7 @@ export function findPlace(
   outputs: readonly PrintedOutput[],
 ): Pick<LogLine, 'host' | 'isLogged' | 'target'> {
   const output = outputs.find(({ rows, end }) => row <= end && row > end - rows.length);
-  // "Error: " alone is no sign of etcdctl where a log is shown.
+  // "Error: " alone is not a sign of etcdctl where a log is shown.
   const isClient = CLIENTS.includes(program) && !raw.startsWith('Error: ');
   if (output === undefined) return {};
   if (isClient) {

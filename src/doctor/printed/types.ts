@@ -71,7 +71,7 @@ export interface PrintedFacts {
   services?: { name: string; isRunning: boolean }[];
   /** Containers of etcd, by docker, podman or crictl. */
   containers?: { name: string; isRunning: boolean }[];
-  /** How the command of etcd's unit ends elsewhere than it was meant to, and the rows that show it. */
+  /** A unit's command that ends too early or too late, with the rows that show it. */
   brokenCommand?: { fault: 'two backslashes' | 'one backslash too many' | 'open quotation'; rows: string[] };
   /** Tasks of Ansible that started etcd and failed. `isWaiting`: etcd was started, and not ready in time. `isMissing`: the host has no such service. */
   failedStarts?: { host: string; isWaiting: boolean; isMissing?: true }[];

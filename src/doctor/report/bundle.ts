@@ -38,7 +38,7 @@ function redactValue(value: unknown, name: string): unknown {
           ? flag
           : key === 'value' && isSecretName(name)
             ? name
-            : // Of the profile: it only tells clusters apart.
+            : // The profile's token only tells clusters apart.
               name === 'etcd' && key === 'token'
               ? 'initial-cluster-token'
               : key,

@@ -6,7 +6,7 @@ import type { Finding } from '../types.ts';
 import { isComplete } from './placeholders.ts';
 import { groupByEffect } from './read-only.ts';
 
-/** Lists each complete command under the first cause that needs it. Commands that only look have groups of their own. */
+/** Lists each complete command under the first cause that needs it. Read-only commands get their own groups. */
 export function groupCommands(
   findings: readonly Finding[],
   next: readonly string[],

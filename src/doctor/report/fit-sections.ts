@@ -6,7 +6,7 @@ import type { ReportSection } from './sections.ts';
 const MAX_LINES = 8;
 const MAX_WORDS = 70;
 const MAX_NEEDED_WORDS = 78;
-/** What is left of 80 columns beside the margins. */
+/** 80 columns minus the margins. */
 const TEXT_CELLS = 75;
 /** Front ends add how to get the full report: ": --verbose". */
 const MORE_CELLS = 11;
@@ -40,9 +40,9 @@ export const countSectionLines = (sections: readonly ReportSection[]): number =>
 type Change<Name extends string> = Partial<Parts<Name>> | false | undefined;
 
 /**
- * @param least what is shown in any case
- * @param wishes fuller forms of some parts, the most important first; each is granted if the answer still fits
- * @param needs the same, but they come first and may take a few more words
+ * @param least always shown
+ * @param wishes longer forms of some parts, most important first; each is used if the answer still fits
+ * @param needs like wishes, but tried first and allowed a few more words
  */
 export function fitSections<Name extends string>(
   least: Parts<Name>,

@@ -103,7 +103,7 @@ function buildCell(
   const word = judged === undefined ? (found?.word ?? seen) : VERIFY_REASONS[judged.code];
   if (word !== undefined) return { state: 'failed', word };
   if (dial !== undefined) return { state: 'ok', word: '' };
-  // Not dialled, but both certificates are valid and every connection to that port succeeded.
+  // Not dialed, but both certificates are valid and every connection to that port succeeded.
   const others = links.flatMap((link) => (link.to === to && link.dial ? link.dial : []));
   if (others.length > 0 && others.every(hasReachedTls) && own.length > 1) return { state: 'ok', word: '' };
   // Hosts are not asked to dial themselves.

@@ -1,4 +1,4 @@
-/** The one step that takes an undecided answer further, and the words that introduce it. */
+/** Suggests the next step for an inconclusive diagnosis. */
 
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';

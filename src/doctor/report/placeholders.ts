@@ -1,4 +1,4 @@
-/** Values that the evidence lacks. The catalogue's commands have a word in capitals there. */
+/** Values that the evidence lacks. The catalog's commands have a word in capitals there. */
 
 import { t } from '../../base/language.ts';
 

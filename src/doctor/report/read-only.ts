@@ -1,4 +1,4 @@
-/** Tells commands that only look from commands that change something. A command that is not known here counts as a change. */
+/** Tells read-only commands from others. An unknown command counts as a change. */
 
 /** At the beginning of a command, after sudo and variables. With other arguments some of these programs change something. */
 const LOOKS = [

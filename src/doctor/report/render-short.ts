@@ -24,7 +24,7 @@ export function buildShortAnswer(input: ReportInput): ReportSection[] {
   const { findings, unknown } = input.diagnosis;
   const [first, second] = findings.filter(({ id }) => id !== NOT_SHOWN);
   if (first !== undefined && first.certainty !== 'possible') return answerCause(first, input);
-  // What a program itself says to do is worth more than a guess.
+  // A program's own advice outranks a guess.
   if (first !== undefined && unknown.advice === undefined)
     return second === undefined ? answerCause(first, input) : answerCandidates(input);
   return findings.length + unknown.lines.length > 0 ? answerUnknown(input) : answerNothingFound(input);
@@ -36,7 +36,7 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   const others = findings.filter((each) => each !== finding && each.certainty !== 'possible' && !each.under);
   const facts = listFactForms(evidence[0]).map((each) => [quoted(each)]);
   const { least, exact, partial, whole, look } = listFixForms(finding, input);
-  // The doctor without a target is no check of this finding.
+  // Running the doctor without a target does not check this finding.
   const isConfirmable = certainty === 'possible' || (certainty === 'likely' && input.next?.[0] !== ASK_FOR_TARGET);
   const next = isConfirmable ? reportNextStep(input, finding) : [];
   // An inspection has just read the certificates itself.
@@ -102,16 +102,16 @@ interface FixForm {
 
 interface FixForms {
   least: FixForm;
-  /** A client's commands and edits in their most compact form. They are of no use in part. */
+  /** A client's commands and edits in their most compact form. They are useless if incomplete. */
   exact?: ReportSection[];
   /** Growing parts of the first step. */
   partial: ReportSection[][];
   whole: FixForm;
-  /** Commands that only look, of a fix without other commands. */
+  /** Read-only commands of a fix that has no others. */
   look: string[];
 }
 
-/** Commands that change something appear only with all the words around them, and all together. */
+/** Commands that change something are shown only all together, and with all instructions. */
 function listFixForms(finding: Finding, { fixCommand, catalogue }: ReportInput): FixForms {
   const { words, commands } = finding.fix;
   const say = (...steps: string[]) => (steps.length === 0 ? [] : [text(t`Fix: ${steps.join(' ')}`)]);
@@ -146,7 +146,7 @@ function listFixForms(finding: Finding, { fixCommand, catalogue }: ReportInput):
   };
 }
 
-/** Without a command of this program, the check that the catalogue has for the finding. */
+/** Without a command of this program, the check that the catalog has for the finding. */
 function reportNextStep({ next: [first] = [] }: ReportInput, finding?: Finding): ReportSection[] {
   if (first !== undefined && !first.startsWith('etcd-wizard adopt '))
     return [text(explainNextStep(first, finding?.certainty)), command(first)];

@@ -1,4 +1,4 @@
-/** Turns a diagnosis into report sections. Front ends add widths, symbols and colours. */
+/** Turns a diagnosis into report sections. Front ends add widths, symbols and colors. */
 
 import { clean } from '../../base/clean.ts';
 import { t } from '../../base/language.ts';
@@ -49,7 +49,7 @@ function buildFullReport(input: ReportInput): ReportSection[] {
   // Possible causes begin with the next step.
   const more = sure.length === 0 && diagnosis.findings.length > 0 ? [] : reportNextCommands(diagnosis, next);
   const unknown = reportUnknownLines(diagnosis);
-  // A guess comes after what a program itself says to do, and after lines whose cause nobody knows.
+  // Guesses come after a program's own advice and after unexplained lines.
   const isOpen = diagnosis.findings.every(({ id }) => id === NOT_SHOWN);
   const isFirst = sure.length === 0 && (isOpen || diagnosis.unknown.advice !== undefined);
   return joinSections([
@@ -131,7 +131,7 @@ function reportPossibleCauses(
   if (possible.length === 0) return [];
   const ids = new Set(possible.map(({ id }) => id));
   const told = unique(possible.flatMap((finding) => finding.evidence));
-  // Lines about what is over are no evidence.
+  // Lines that were ruled out are not evidence.
   const observed = matchPatterns(catalogue.symptoms, evidence.lines).filter((each) =>
     each.evidence.some((line) => told.includes(clean(line))),
   );
@@ -163,7 +163,7 @@ function reportPossibleCauses(
   ];
 }
 
-/** Those that no finding has as its evidence. */
+/** Changes that no finding cites as evidence. */
 function reportChanges({ sinceHealthy, findings }: Diagnosis): ReportSection[] {
   const told = new Set(findings.flatMap(({ evidence }) => evidence));
   const changes = sinceHealthy?.changes.map(formatChange).filter((each) => !told.has(each)) ?? [];
@@ -184,7 +184,7 @@ const reportNextCommands = (diagnosis: Diagnosis, next: readonly string[]): Repo
 const reportPast = ({ past = [] }: Diagnosis): ReportSection[] =>
   past.length === 0 ? [] : [head('ok', t`No longer so`), ...past.map((each) => text(each))];
 
-/** @param isOpen a user writes of trouble that nothing explains */
+/** @param isOpen the user reports a problem that nothing explains */
 function reportHarmless(finding: Finding, index: number, { evidence }: ReportInput, isOpen: boolean): ReportSection[] {
   const [first] = finding.evidence;
   const isAsked = isOpen && evidence.told !== undefined;

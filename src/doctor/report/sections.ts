@@ -1,4 +1,4 @@
-/** What a report consists of. Front ends add widths, symbols and colours. */
+/** What a report consists of. Front ends add widths, symbols and colors. */
 
 import type { Catalogue } from '../causes/types.ts';
 import type { Evidence } from '../evidence.ts';
@@ -27,7 +27,7 @@ export type ReportSection =
   | { kind: 'command'; label?: string; text: string; item?: string }
   /** Lines for a file: never wrapped, and without a margin, so that their indentation is exact. */
   | { kind: 'code'; label?: string; text: string }
-  /** Shown whole, to be opened; where it is too wide its words, to be typed. */
+  /** A URL, or its search terms if it is too wide. */
   | { kind: 'link'; label?: string; text: string; url: string }
   /** What the full report adds. Front ends say how to get it. */
   | { kind: 'more'; text: string }

@@ -38,7 +38,7 @@ export function suggestEndpoints({ lines }: Pick<Evidence, 'lines'>): EndpointsT
     .slice(0, MAX_MEMBERS);
   const endpoints = hosts.map((host) => {
     const address = `${host.includes(':') ? `[${host}]` : host}:2379`;
-    // A wrong scheme shows only if it is dialled again.
+    // A wrong scheme shows only if it is dialed again.
     const isPlain = lines.some(({ raw, program }) => program !== 'etcd' && raw.includes(`http://${address}`));
     return `${isPlain ? 'http' : 'https'}://${address}`;
   });

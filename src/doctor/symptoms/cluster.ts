@@ -12,7 +12,7 @@ import { isBriefDelay } from '../log/recovered.ts';
 import { hasTlsError, ifText } from '../log/whole-text.ts';
 import { CERTIFICATE_CAUSES, DIAL, HANDSHAKE_CAUSES } from './shared.ts';
 
-/** More elections of one member than its start and one without a winner. */
+/** A normal start may need two elections. */
 const OFTEN = 3;
 const ELECTION = /is starting a new election/;
 
@@ -25,7 +25,7 @@ function isOver(line: LogLine, lines: readonly LogLine[]): boolean {
   return begun < OFTEN && own.some(won);
 }
 
-/** Whatever keeps members from each other: without a quorum nothing works. */
+/** Causes that disconnect members, and so cost the quorum. */
 const BETWEEN_MEMBERS: readonly CauseId[] = [
   ...CERTIFICATE_CAUSES,
   ...CONNECTION_CAUSE_IDS,

@@ -13,7 +13,6 @@ import { ACCEPTOR_LOG, CERTIFICATE_CAUSES, DIAL } from './shared.ts';
 /** Browsers, Java and others send alert 46 where Go sends 42. */
 const BAD = /remote error: tls: (?:bad certificate|unknown certificate(?! authority))/;
 
-/** etcd's own peers dial each other all the time. */
 const betweenPeers = ({ port, message }: LogLine): boolean =>
   port === 'peer' || /(?<!reset by |SSL )\bpeer(?:URL)?\b|^prober |rafthttp|on stream/.test(message);
 const accepted = ({ side }: LogLine): boolean => side === 'acceptor';

@@ -1,4 +1,3 @@
-/** What several symptoms share. */
 
 import { t } from '../../base/language.ts';
 import { type CauseId, CERTIFICATE_CAUSE_IDS } from '../causes/ids.ts';
@@ -6,7 +5,7 @@ import { type CauseId, CERTIFICATE_CAUSE_IDS } from '../causes/ids.ts';
 export const ACCEPTOR_LOG = t`Check the log of the dialled member at the same second: the reason is next to "rejected connection".`;
 export const DIAL = t`Try it step by step with the client’s own files: etcd-wizard doctor asks for them.`;
 
-/** What a client that gives no reason may have met in the handshake, most common first. */
+/** Likely handshake failures behind a client error without a reason, most common first. */
 export const HANDSHAKE_CAUSES: readonly CauseId[] = [
   'client-without-certificate',
   'wrong-ca',

@@ -116,7 +116,7 @@ const detectSystemdNetworkRules = forEachMember(({ name, directives = [], sample
   return t`systemd blocks the network of etcd on ${name}: ${directive.key}=${directive.value} (${directive.from}).`;
 });
 
-/** What the system says to a program because of a line of its unit, as if the host itself were at fault (systemd.exec). */
+/** Errors that a unit's limits cause, although they look like faults of the host (systemd.exec). */
 const LIMITS: readonly (readonly [said: RegExp, keys: RegExp])[] = [
   [/file too large|status=25\/XFSZ/, /^LimitFSIZE$/],
   [/operation not permitted|bad system call|status=31\/SYS/, /^SystemCallFilter$/],
@@ -126,7 +126,7 @@ const LIMITS: readonly (readonly [said: RegExp, keys: RegExp])[] = [
   [/\bopen \S+: permission denied/, /^Group$/],
 ];
 
-/** Of units as they are. A group matters only for files that the user alone may read. */
+/** Whether a unit commonly has this line. The group matters only for files that others may not read. */
 function isUsual({ key, value }: Directive, { files, directives = [] }: MemberEvidence): boolean {
   if (key !== 'Group') return /^(?:infinity|@system-service)$/.test(value);
   const all = Object.values(files);

@@ -44,7 +44,7 @@ export const authPermissionDenied: Cause = {
       on: 'text',
       blames: 'nobody',
     },
-    // Requests about the cluster: no role for keys allows them.
+    // Cluster-level requests, which no role for keys allows.
     {
       match:
         /(?:list of machines|\/etcdserverpb\.(?:Cluster|Maintenance)\/|failed to (?:list members|get the status)).{0,600}permission denied/i,
@@ -62,7 +62,7 @@ export const authPermissionDenied: Cause = {
         'authentication failed, invalid user ID or password',
         'invalid auth management',
         'incorrect password',
-        // The etcdctl of API 2.
+        // etcdctl with API v2.
         /^Insufficient credentials$|The request requires user authentication/,
         /invalid authentication (?:request|was requested)/,
         /(?:failed to parse|invalid) (?:a )?JWT/,
@@ -70,7 +70,7 @@ export const authPermissionDenied: Cause = {
         'request auth revision is less',
         'malformed basic auth',
         /Username (?:and|or) password not set, authentication is not possible/,
-        // APISIX gives the status of HTTP alone.
+        // APISIX reports only the HTTP status.
         /insufficient credentials code: 401|etcd forbidden code: 403/,
       ]),
       on: 'text',
@@ -80,9 +80,9 @@ export const authPermissionDenied: Cause = {
     ...REFUSED_LOGINS,
     CHANGED_USERS,
     ENDED_LOGIN,
-    // A key that differs between members, or an end of its own.
+    // A JWT key that differs between members, or an expired token.
     { match: /invalid auth token/i, blames: 'nobody', when: ifText(usesJwt) },
-    // Users of API 2 are others than those of API 3.
+    // API v2 has its own users.
     {
       match: /EtcdInsufficientPermissions|"errorCode": ?110\b|\b110: The request requires user authentication/,
       blames: 'nobody',

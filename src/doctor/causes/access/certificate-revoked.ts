@@ -14,7 +14,7 @@ const listRevokedCallers = forEachCaller(({ acceptor, port, held }) => {
   ];
 });
 
-/** This computer has no newer certificate to export if its own is on the list. */
+/** If this computer's certificate is revoked, it has no newer one to export. */
 const detectRevokedCertificate: Check = (evidence) =>
   listRevokedCallers(evidence).map((sign) =>
     evidence.door === 'profile' && sign.hosts.includes(CLIENT)

@@ -4,7 +4,7 @@ import { findSetting, formatSetting, splitList } from '../../queries.ts';
 import type { Cause, Pattern } from '../types.ts';
 import { forEachCaller } from './shared.ts';
 
-/** etcd would take its common name for the user of all clients of the proxy. */
+/** etcd would treat the proxy's common name as the user of all its clients. */
 const NAMED_PROXY: Pattern = {
   match: /cert has non empty Common Name \((?<name>[^)]{1,200})\)/,
   blames: 'nobody',

@@ -32,7 +32,7 @@ const listCallers = memoize((evidence: Evidence): Caller[] =>
   }),
 );
 
-/** @param find the rest of the sentence about the caller's certificate */
+/** @param find returns the rest of a sentence about the caller's certificate */
 export const forEachCaller = (find: (caller: Caller) => readonly string[]) => (evidence: Evidence) =>
   listCallers(evidence).flatMap((caller) =>
     find(caller).map((text) => ({
@@ -42,9 +42,9 @@ export const forEachCaller = (find: (caller: Caller) => readonly string[]) => (e
     })),
   );
 
-/** A replay finds out by a login without a password whether etcd's users are on. */
+/** A replay tests whether authentication is enabled by logging in without a password. */
 export const OWN_LOGIN = /authentication was requested.{0,40}etcd-wizard/;
 
-/** Only ports below 1024 are for root. */
+/** Only ports below 1024 require root, so a denial on a higher one comes from a security module. */
 export const PORT_DENIED =
   /:(?!(?:\d{1,3}|10[01]\d|102[0-3]): )\d{4,5}: bind: (?:permission denied|operation not permitted)/;

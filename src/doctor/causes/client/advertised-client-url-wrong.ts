@@ -35,8 +35,8 @@ const listensAt = (member: MemberEvidence, { host, port }: UrlParts): boolean =>
   );
 
 /**
- * The URL has an address of the member's own host, where nothing listens on that port. Behind any other address a router or a load
- * balancer may forward. What a URL that was dialled lacks, its own rules tell.
+ * Whether the URL has an address of the member's own host where nothing listens on that port. Other addresses may be
+ * forwarded by a router or load balancer. URLs that were dialed are left to checkDials.
  */
 function isUnserved(
   { url, host, port }: UrlParts,
@@ -45,7 +45,7 @@ function isUnserved(
   { lookups, dials }: Evidence,
 ): boolean {
   if (dials.some((dial) => dial.url === url)) return false;
-  // A host may have its own name as a loopback address.
+  // A host may resolve its own name to a loopback address.
   const found = lookups.flatMap((each) => (each.name === host && each.from !== name ? each.addresses : []));
   const at = isIpAddress(host) ? [host] : found;
   const isListening = (address: string): boolean =>
@@ -71,7 +71,7 @@ const detectWrongAdvertisedUrl = forEachMember((member, evidence) => {
   const urls = listed === undefined ? own : listed.clientUrls.flatMap((url) => parseUrl(url) ?? []);
   const listening = getSettingUrls(member, 'listen-client-urls');
   const listens = listening.length > 0 ? t`; it listens at ${getSettingValue(member, 'listen-client-urls')}` : '';
-  // Clients of this member reach another one, which answers: the error shows only when that one is down.
+  // This member's clients reach another member, so the error shows only when that one is down.
   for (const url of urls) {
     const owner = members.find((each) => each !== member && listensAt(each, url));
     if (owner !== undefined && !listensAt(member, url))
@@ -131,7 +131,7 @@ const FAILS = /deadline exceeded|refused|unhealthy|unreachable|timed? ?out|reset
 
 const TROUBLE = /\b(?:tries|fail\w*|errors?|can ?not|can't|problem|wrong|instead|refused?|unable)\b/i;
 
-/** Nothing can be dialled at 0.0.0.0: a client takes it for itself. */
+/** A client that dials 0.0.0.0 reaches its own host. */
 const detectListedWildcard: Check = ({ lines, printed = [] }) => {
   const failed = lines.find(({ raw }) => FAILS.test(raw));
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
@@ -152,7 +152,7 @@ const GIVEN =
 const DIALS_ITSELF =
   /dial(?:ing:? dial)? tcp \[?(?:http:\/\/)?(?<address>(?:127\.0\.0\.1|0\.0\.0\.0|\[::1?\]|localhost):\d{4,5})/;
 
-/** A client that asks etcd for its members goes on with the addresses of that list, not with its own. */
+/** After fetching the member list, a client dials the listed addresses instead of its configured ones. */
 const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
   const ofClient = lines.filter(({ raw, program }) => program !== 'etcd' && !/\betcdctl\b/.test(raw));
   const given = ofClient.flatMap((line) => {
@@ -163,7 +163,7 @@ const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
   const [first] = given;
   const failed = ofClient.filter(({ raw }) => DIALS_ITSELF.test(raw));
   const address = DIALS_ITSELF.exec(failed[0]?.raw ?? '')?.groups?.address;
-  // A setting that has the local address explains it. What a client logs may come from etcd.
+  // A configured loopback address explains the error. A logged one may have come from etcd.
   const isSet = given.some(
     ({ line, name }) => isLoopback(name) && line.level === undefined && !/create|connect/i.test(line.raw),
   );
@@ -182,10 +182,10 @@ const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
   };
 });
 
-/** The client reached etcd, asked it for its members, and was sent to an address that only etcd's host can use. */
+/** The client fetched the member list and was sent to an address that only etcd's host can reach. */
 const detectHandedOutAddress: Check = inPastedText(({ lines }) => {
   const found = findHandedOut(lines);
-  // A client on etcd's own host has no trouble with it.
+  // A client on etcd's own host is not affected.
   const hasTrouble = lines.some(({ raw }) => TROUBLE.test(raw));
   if (found === undefined || !(found.hasFailed || hasTrouble)) return [];
   const { given, listed, hasFailed } = found;

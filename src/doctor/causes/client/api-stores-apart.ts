@@ -24,7 +24,7 @@ const LET_CLIENT_USE_V3: Remedy = {
   commands: ['ETCDCTL_API=2 etcdctl set {key} VALUE'],
 };
 
-/** Keys in the store of one API that a client looks for in the store of the other. */
+/** Keys that were written through one API and are read through the other. */
 const detectSeparateStores: Check = inPastedText(({ lines }) => {
   const found = findSeparateStores(lines);
   if (found === undefined) return [];

@@ -16,20 +16,20 @@ import { ifText } from '../../log/whole-text.ts';
 import { CLIENT, findMember } from '../../queries.ts';
 import type { Cause, Check, Observation, Suspicion } from '../types.ts';
 
-/** What etcdctl prints if etcd closes its connection, or if it does not trust etcd. A refused one never got that far. */
+/** What etcdctl prints if etcd closes the connection, or if it does not trust etcd. */
 const FAILS =
   /context deadline exceeded|connection(?: error)?:? (?:desc = )?"?(?:connection )?closed|transport is closing|malformed HTTP response|bad certificate|certificate required|server preface|etcd cluster is unavailable|http: server gave HTTP|EOF$/i;
 const NOT_REACHED = /connection refused|no such host|no route to host|i\/o timeout/;
 const TYPED =
   /(?:^|(?<prompt>[$#]) ?)(?<command>(?:(?:sudo|kubectl|oc|docker|crictl|k3s|minikube|ETCDCTL_API=3) ?[^$#|&;<>`]*)?\betcdctl(?<rest>(?: [^|&;<>`$]*)?))/;
 const GIVEN = /ETCDCTL_(?:CERT|CA)|\/etc\/etcd\.env/;
-/** Docker, Podman and a shell have their own etcd, without TLS. */
+/** An etcd that was started with Docker or by hand usually has no TLS. */
 const PLAIN = /http:\/\/|\bdocker (?:run|exec)(?!.{0,80}k8s_)/;
 
 const isOfClient = ({ program, side, port }: LogLine): boolean =>
   program !== 'etcd' && side !== 'acceptor' && port !== 'peer';
 
-/** An etcdctl that was typed without the files that etcd demands where this program set it up. */
+/** etcdctl was run without certificates against an etcd whose installer always requires them. */
 function detectBareEtcdctl(evidence: Evidence): Observation | [] {
   const { lines } = evidence;
   const files = findClientFiles(evidence);
@@ -110,7 +110,7 @@ export const clientWithoutCertificate: Cause = {
       certainty: 'proved',
       when: ifText((lines) => !mayWithholdCertificate(lines)),
     },
-    // What the client was given is above its error.
+    // The client's command line is above its error.
     {
       match:
         /^curl: \(\d+\).{0,200}(?:alert handshake failure|reset by peer)|bad certificate|malformed version message: ""|etcd cluster is unavailable or misconfigured$|non-zero return code/i,

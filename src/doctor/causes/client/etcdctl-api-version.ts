@@ -48,14 +48,13 @@ const CLIENTS = [
   },
 ] satisfies Pattern[];
 
-/** What a client of v3 gets from an etcd 2. */
+/** Errors of a v3 client that talks to etcd 2. */
 const UNKNOWN_PROTOCOL =
   /code = (?:13|14|Internal|Unavailable)\b|transport is closing|retrying of unary invoker failed|grpc: timed out/;
 const IS_ETCD_2 = /\betcd\b[^\n\d]{0,24}v?2\.[0-3]\.\d{1,2}\b|"etcdserver": ?"2\./i;
 
-/** Clients of etcd's old API (v2), which etcd does not serve by itself since 3.4, each with its way to v3. */
 const detectOldServer: Check = inPastedText(({ lines }) => {
-  // Who writes of an upgrade names both.
+  // A text about an upgrade names both versions.
   const isNewer = lines.some(({ raw }) => /\betcd\b[^\n\d]{0,24}v?3\.|\b(?:upgrad|migrat|updat)\w+/i.test(raw));
   const old = !isNewer ? lines.find(({ raw }) => IS_ETCD_2.test(raw)) : undefined;
   const failed = lines.filter(({ raw, program }) => program !== 'etcd' && UNKNOWN_PROTOCOL.test(raw));

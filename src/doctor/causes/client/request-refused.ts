@@ -4,7 +4,7 @@ import type { LogLine } from '../../evidence.ts';
 import { judgeOnce } from '../../log/whole-text.ts';
 import type { Cause } from '../types.ts';
 
-/** Codes of gRPC that only a server gives. The others may come from the client itself. */
+/** gRPC status codes that only a server returns. */
 const CODES =
   'InvalidArgument|NotFound|AlreadyExists|PermissionDenied|FailedPrecondition|OutOfRange|Unauthenticated|DataLoss';
 const UPPER = CODES.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();

@@ -9,7 +9,7 @@ import { ENDPOINT_PATTERNS, NAME_ENDPOINTS } from './request-wrong/endpoints.ts'
 import { REQUEST_PATTERNS } from './request-wrong/requests.ts';
 import { HEADER_TIMEOUT, isEndedWatch, readRecords, toRecordKey } from './shared.ts';
 
-/** What client libraries say before they ask etcd anything: packages that are missing, or do not fit each other. */
+/** Errors of client libraries before any request: missing or incompatible packages. */
 const LIBRARY_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
   {
     match: /proto: file "(?:rpc|auth|kv|etcdserver|raft_internal|v3lock|v3election)\.proto" is already registered/,
@@ -63,7 +63,7 @@ const NEW_PORT = /:2379\b|\betcd\b[^\d\n]{0,24}v?3\.\d/i;
 const OLD_PORT: Pattern = {
   match: /(?:port=|:)4001\b.{0,400}(?:[Cc]onnection refused|ECONNREFUSED)/,
   blames: 'nobody',
-  // etcd 2 had that port, and may just be down.
+  // etcd 2 listened on that port, and may just be down.
   when: ({ program, raw }, _match, lines) =>
     program !== 'etcd' && !NEW_PORT.test(raw) && lines.some((line) => NEW_PORT.test(line.raw)),
   title: t`The client dials port 4001, and etcd listens on 2379`,
@@ -72,7 +72,7 @@ const OLD_PORT: Pattern = {
   },
 };
 
-/** Requests that wait on purpose, and a client that does not. */
+/** A watch that etcdctl's own timeout ends. */
 const ENDED_WATCH: Pattern = {
   match: HEADER_TIMEOUT,
   blames: 'nobody',
@@ -100,11 +100,11 @@ const detectMissingEndpoint: Check = ({ door, members, dials }) => {
 };
 
 const ANSWER = /^\{"(?:error|code|message)":/;
-/** Answers without an error of etcd's own are shown by their message alone. */
+/** Answers that have only an HTTP status text. */
 const MESSAGE = /^(?:Method Not Allowed|Not Implemented|Not Found)$/;
 const ASKED = /\/v3(?:alpha|beta)?\/(?:kv|lease|watch|auth|cluster|maintenance)\b/;
 
-/** In the order in which they are tried. */
+/** The first match counts. */
 const FAULTS: readonly Pattern[] = [
   {
     match: /illegal base64 data/,
@@ -128,7 +128,7 @@ const FAULTS: readonly Pattern[] = [
   },
 ];
 
-/** Requests to etcd's gateway for HTTP and JSON that have the wrong form. Its answer has the reason, in the words of Go. */
+/** Malformed requests to etcd's JSON gateway. */
 const detectGatewayRequest: Check = inPastedText(({ lines }) => {
   const hasAsked = lines.some(({ raw }) => ASKED.test(raw));
   const isAnswer = ({ raw }: LogLine) => ANSWER.test(raw) || (hasAsked && MESSAGE.test(raw));
@@ -146,7 +146,7 @@ const detectGatewayRequest: Check = inPastedText(({ lines }) => {
   });
 });
 
-/** Records that CoreDNS does not find in etcd: it reads API v3, under a key that has the name’s parts in reverse. */
+/** CoreDNS looks a record up through API v3, under a key with the name's labels in reverse order. */
 const detectMisplacedRecord: Check = inPastedText(({ lines }) => {
   const { written = [], name, path = '' } = readRecords(lines) ?? {};
   const [first] = written.filter(({ version }) => version === 3);

@@ -31,7 +31,7 @@ const TYPED = /\betcdctl\b.* (?:get|ls|set|mk|put|rm|member|cluster-health|watch
 const WATCHES = /\betcdctl\b.* (?:exec-)?watch\b|\bwait=true\b/;
 export const HEADER_TIMEOUT = /exceeded header timeout/;
 
-/** Whether the command above the line is a watch. A sentence may name it, too. */
+/** Whether the command above the line is a watch. */
 export function isEndedWatch({ raw }: LogLine, lines: readonly LogLine[]): boolean {
   if (!HEADER_TIMEOUT.test(raw)) return false;
   const first = lines.findIndex((line) => HEADER_TIMEOUT.test(line.raw));

@@ -18,7 +18,7 @@ export const dataDirIsFile: Cause = {
     {
       match: /already initialized as proxy before/,
       on: 'text',
-      // A proxy that is wanted says so, too.
+      // An intended proxy logs this too, so the user has to complain.
       when: ifText((lines) => lines.some(({ isProse }) => isProse === true)),
       title: t`This host was a proxy before, so etcd starts it as a proxy again`,
       instructions: [

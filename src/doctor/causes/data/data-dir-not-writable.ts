@@ -7,8 +7,8 @@ import { quoteLine } from '../../engine/patterns.ts';
 import { type Cause, DOWN, ifContainer } from '../types.ts';
 
 /**
- * Another user than that of the data. Without User= it is root, which may not open the files of others if the unit leaves it few
- * capabilities.
+ * The unit's user does not own the data. Without User= it is root, which cannot open other users' files if the unit
+ * drops its capabilities.
  */
 const detectWrongUnitUser = forEachMember((member, { lines }) => {
   const { name, manager, notRunning, dataDir, directives = [] } = member;
@@ -20,7 +20,7 @@ const detectWrongUnitUser = forEachMember((member, { lines }) => {
     ({ host, raw }) => host === name && raw.includes(path) && raw.includes('permission denied'),
   );
   if (owner === 'root' || notRunning.user === owner || (refused.length === 0 && denied === undefined)) return undefined;
-  // The data of a user that was chosen later still belongs to the former one.
+  // If the unit itself names the user, it is the data's owner that is outdated.
   if (user !== undefined && !user.from.includes('.conf')) return undefined;
   return {
     text:
@@ -77,7 +77,7 @@ const detectForeignDataOwner = forEachMember(({ name, process, notRunning, dataD
   };
 });
 
-/** Of Windows: a folder that only administrators may change, such as one below "Program Files". */
+/** On Windows: a folder that only administrators may change, such as one below "Program Files". */
 const WINDOWS_DENIED = /(?:data directory: |\b(?:mkdir|open) )(?:\S+ )*?\S*\\\S*: Access is denied/;
 
 const detectWindowsDenial = inPastedText(({ lines }) => {

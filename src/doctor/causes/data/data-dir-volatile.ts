@@ -11,11 +11,11 @@ const isOfContainer = (lines: readonly LogLine[]): boolean => findContainerRows(
 const ANY_DATA_DIR = /(?:--data-dir|ETCD_DATA_DIR|^data-dir)["']?[=: ]+["']?(?<path>[^\s"']+)/;
 const EMPTIED = /^\/(?:tmp|run|var\/run|dev\/shm)(?:\/|$)/;
 
-/** "etcd --name new" as a typed command or in a list of processes, without a folder of its own. */
+/** "etcd --name new" as a typed command or in a process list. */
 const STARTED = /(?:^|[\s/])etcd2?(?:\.exe)? .*?--?name[= ]["']?(?<name>[\w.-]+)/;
 const FOLDER = /(?<![\w./-])(?<name>[\w-][\w.-]*)\.etcd\b/g;
 
-/** Without --data-dir the folder is called after the member: with another name etcd begins with an empty one. */
+/** Without --data-dir, the directory is named after the member, so a renamed member starts empty. */
 const detectRenamedFolder: Check = inPastedText(({ lines }) => {
   const complaint = lines.find(({ isProse, raw }) => isProse === true && DATA_GONE.test(raw));
   const started = lines.find(({ raw }) => STARTED.test(raw));

@@ -10,7 +10,7 @@ const MOUNTS =
 const DATA_DIR = /(?:--data-dir|ETCD_DATA_DIR)["']?[=: ,]+["']?(?<path>\/[\w./-]+)/;
 const BITNAMI = '/bitnami/etcd';
 
-/** etcd's data in a container that has no volume for it: it is gone with the container. */
+/** Data without a volume is deleted with its container. */
 const detectDataInContainer: Check = inPastedText(({ lines }) => {
   const complaint = lines.find(({ isProse, raw }) => isProse === true && DATA_GONE.test(raw));
   const rows = findContainerRows(lines);

@@ -38,7 +38,7 @@ function findOdd(hashes: readonly Hash[]): string[] {
 const asksEach = ({ lines }: Evidence): boolean =>
   lines.some(({ raw }) => /--count-only/.test(raw) && /\bfor \w+ in\b|--endpoints/.test(raw));
 
-/** Members that answer the same question differently: hashes and numbers of keys that a text shows side by side. */
+/** Hashes or key counts that differ between members. */
 const detectDifferingData: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const hashes = lines.some(({ raw }) => /\bhashkv\b/i.test(raw)) ? lines.flatMap(readHash) : [];
@@ -70,7 +70,7 @@ const detectDifferingData: Check = inPastedText((evidence) => {
 const CHANGES =
   /\bdifferent (?:results?|answers?|values?|data|outputs?|lists?|sets?)\b[^.;]{0,60}\b(?:each|every|depending|time|members?|nodes?|masters?|endpoints?)\b|\b(?:results?|answers?|values?) (?:differs?|changes?) (?:each|every|between|depending)\b|\b(?:deleted|removed|old)\b[^.;]{0,40}\b(?:come|came|comes|appear\w*|re-?appear\w*|show\w*|are) (?:back|again|up again)\b|\bsometimes (?:shows?|returns?|gives?|lists?) (?:the )?(?:old|stale|deleted)\b/i;
 
-/** No output shows it, but the user has seen that the members do not agree. */
+/** The user reports that members disagree, without output that shows it. */
 const detectReportedDifference: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const seen = listSentences(evidence).find((each) => CHANGES.test(each));

@@ -22,15 +22,15 @@ const IS_SINGLE =
   /\b(?:single|one|1|standalone|all-in-one)[- ](?:(?:etcd|control[- ]plane|master|k8s|kubernetes) )?(?:node|member|master|server|instance|host|vm)\b|\bsingle[- ](?:control[- ]plane|etcd)\b|\b(?:only|just) (?:has |this )?(?:one|a single) (?:etcd )?(?:node|member|master|server)\b|\b(?:only|just) this (?:one )?(?:node|member|master)\b|\bminikube\b|\bhome ?lab\b.*\bsingle\b/i;
 const OTHERS =
   /\b(?:one|1) (?:node|member|master|server|instance|host|vm) (?:of|out of|in|from)\b|\bother (?:nodes?|members?|masters?)\b/i;
-/** The log of changes is damaged; the database beside it is often whole. */
+/** The write-ahead log is damaged; the database is often intact. */
 const LOG_DAMAGED =
   /walpb: crc mismatch|wal: (?:crc mismatch|file not found|max entry size)|failed to (?:read|repair|open) WAL|WAL error|tocommit\(\d+\) is out of range|failed to recover v3 backend from snapshot|failed to find database snapshot file/;
 
-/** The database itself, so a copy of it may not open either. */
+/** The database itself is damaged, so a copy may not open either. */
 const DATABASE_DAMAGED =
   /[Pp]age expected to be|freepages|invalid database|page \d+(?: already freed|: not a meta)|freelist: /;
 
-/** Damaged data of a cluster that has only one member: no other one has a copy. */
+/** Damaged data in a single-member cluster, where no other copy exists. */
 const detectDamagedSingle: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const damaged = lines.filter(({ raw }) => LOG_DAMAGED.test(raw) || DATABASE_DAMAGED.test(raw));
@@ -66,7 +66,7 @@ const detectDatabaseBehind: Check = inPastedText((evidence) => {
   const behind = lines.filter(({ raw }) => IS_BEHIND.test(raw));
   const [line] = behind;
   const isOfRelease = detectFaultyRelease(evidence).length > 0 || listSuspects({ lines: behind }, evidence).length > 0;
-  // Some releases say so of sound data.
+  // Some releases log this for intact data.
   if (line === undefined || isOfRelease || findUpgradeFrom2(lines) !== undefined) return [];
   return {
     title: t`The database of this member is older than its log: the last writes did not reach the disk`,
@@ -94,7 +94,7 @@ export const databaseDamaged: Cause = {
       certainty: 'proved',
       when: ({ raw }) => !namesSystemError(raw),
     },
-    // An older copy, or writes that a power cut took away.
+    // An older copy, or writes lost in a power failure.
     {
       match: /tocommit\(\d+\) is out of range|Was the raft log corrupted, truncated, or lost/,
       certainty: 'proved',

@@ -8,10 +8,10 @@ const REPEATS =
   /\bcron\w*|\bevery (?:\w+ )?(?:minute|hour|night|day|\d)|\b(?:hourly|nightly|daily|scheduled|periodic\w*)\b/i;
 const STANDS =
   /took too long|no leader|lost (?:the )?leader|deadline exceeded|timed out|apply request|unhealthy|connection refused/;
-/** A member that is never reached does not just stand still. */
+/** These errors have another cause than a paused member. */
 const HAS_REASON = /x509: |no such host|no route to host|ID mismatch/;
 
-/** A defragmentation that is run again and again: each member stands still meanwhile. */
+/** A scheduled defragmentation blocks each member while it runs. */
 const detectRepeatedDefragmentation: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const told = listSentences(evidence).find((each) => DEFRAGMENTS.test(each) && REPEATS.test(each));

@@ -16,7 +16,7 @@ const IS_DONE =
   /\b(?:defragmented|defragged|(?:ran|did|done|finished|after|executed|tried) (?:\w+ ){0,4}?defrag\w*)\b|Finished defragmenting etcd member/i;
 const IS_DISARMED = /\balarm disarm\b|\bdisarm(?:ed|ing)\b/i;
 
-/** The database was made smaller, and its alarm is still there: etcd never takes it back by itself. */
+/** etcd never disarms the alarm by itself, even after the database has shrunk. */
 const detectLeftAlarm: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const full = lines.filter(({ raw, isProse }) => isProse !== true && IS_FULL.test(raw));
@@ -40,7 +40,7 @@ const detectLeftAlarm: Check = inPastedText((evidence) => {
 const RETURNS =
   /\b(?:alarm|nospace|error|it)\b[^.;]{0,60}\b(?:is back|came back|comes back|back again|returns?|returned|again|re-?appear\w*|raised again)\b/i;
 
-/** Any member over its own quota raises it for all. */
+/** One member over its own quota raises the alarm for all. */
 const detectReturningAlarm: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const full = lines.filter(({ raw, isProse }) => isProse !== true && IS_FULL.test(raw));

@@ -12,10 +12,10 @@ const findTyped = (lines: readonly LogLine[]): string =>
 
 const trim = (path: string): string => path.replace(/(?<=.)\/+$/, '');
 
-/** What a command in a container writes stays there, unless it is a mounted folder. */
+/** Files that a command writes in a container stay there, unless the directory is mounted. */
 const IN_CONTAINER = /\b(?:docker|podman|nerdctl) (?:run|exec)\b|\bkubectl\b.* exec\b|\bcrictl exec\b/;
 const MOUNTS = /\s(?:-v|--volume)[= ]["']?(?<host>[^\s:"']+):(?<inside>\/[^\s:"']*)/g;
-/** The same command puts the folder in its place. */
+/** The same command moves the directory into place. */
 const MOVES = /\bsnapshot restore\b.*[;&]\s*(?:sudo )?(?:mv|cp|rsync)\s/;
 
 interface Target {
@@ -41,7 +41,7 @@ function findTarget(lines: readonly LogLine[]): Target | undefined {
   return { path: written, isLeftInContainer: true };
 }
 
-/** The whole way for as many members as the cluster has. */
+/** The complete restore procedure for the cluster's number of members. */
 function restoreAgain(member: MemberEvidence | undefined): Remedy {
   const list = member === undefined ? [] : parseInitialCluster(member);
   const pairs = list.map(({ name, url }) => `${name}=${url}`).join(',');
@@ -59,7 +59,7 @@ function restoreAgain(member: MemberEvidence | undefined): Remedy {
   };
 }
 
-/** Mounted folders count: a container has them under another path. */
+/** Considers mounts, because a container sees a directory under another path. */
 const detectOtherFolder: Check = (evidence) => {
   const { lines, members, told = [] } = evidence;
   const { path: target, isLeftInContainer } = findTarget(lines) ?? {};
@@ -86,7 +86,7 @@ const detectOtherFolder: Check = (evidence) => {
 
 const MOUNTED = /^(?:- )?(?:path|mountPath): *["']?(?<path>\/[\w./-]+)/;
 
-/** In a pod --data-dir names a folder of the container. A new one there is empty unless a volume has it. */
+/** In a pod, --data-dir is a path in the container. It is empty unless a volume is mounted there. */
 const detectUnmountedFolder: Check = inPastedText(({ lines }) => {
   const target = findTarget(lines)?.path;
   const set = lines.find(

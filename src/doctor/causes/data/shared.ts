@@ -23,7 +23,7 @@ export const detectAlarm =
     return alarmed.length === 0 ? [] : [{ hosts: alarmed.map(({ name }) => name), text }];
   };
 
-/** In the words of a user. */
+/** As a user describes it. */
 export const DATA_GONE =
   /\b(?:data|keys?|values?|everything|entries|users|records|contents?|database|settings?)\b.{0,60}\b(?:gone|los[te]\w*|empty|disappear\w*|vanish\w*|missing|deleted|wiped|not persist\w*|reset)\b|\b(?:los(?:es?|ing|t)|persist\w*|keep)\b.{0,40}\b(?:data|keys?|everything)\b|数据(?:丢失|没了|不见)|Daten (?:weg|verloren)/i;
 const IMAGE = /^image:\s*["']?(?<image>\S*\betcd\b\S*)/;
@@ -33,7 +33,7 @@ const RUN = /\b(?:docker|podman|nerdctl)\b.* run\b/;
 const isService = ({ raw }: LogLine, below?: LogLine): boolean =>
   /^[\w.-]+:$/.test(raw) && below?.raw.startsWith('-') === false;
 
-/** Rows about one container: from its name, or the image before, to the next name or image, or a command with the rows that it goes on in. */
+/** The rows that define one container: a Compose service, or a command with its continuation lines. */
 export function findContainerRows(lines: readonly LogLine[]): readonly LogLine[] {
   const rows = lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
   const isImage = ({ raw }: LogLine): boolean => /^image:/.test(raw);
@@ -55,7 +55,7 @@ export function findContainerRows(lines: readonly LogLine[]): readonly LogLine[]
 export const IS_BEHIND =
   /snap: snapshot file doesn't exist|failed to find (?:database snapshot file|\[SNAPSHOT-INDEX\]\.snap\.db)/;
 
-/** Someone upgraded from etcd 2, whose snapshots have no database. */
+/** An upgrade from etcd 2, whose snapshots have no database. */
 const CAME_FROM_2 = /(?<![\d.])v?2\.[0-3](?:\.\d{1,2})?(?![\d.]).*\bv?3\.\d|etcd ?2\b.*\betcd ?3\b/i;
 
 export const findUpgradeFrom2 = judgeOnce((lines): LogLine | undefined =>

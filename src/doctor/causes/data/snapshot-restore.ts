@@ -8,7 +8,7 @@ import { DEFAULT_ID } from './shared.ts';
 
 const TYPED_RESTORE = /\betcd(?:ctl|utl) .*\bsnapshot restore\b/;
 
-/** A cluster of one is restored so, and is right. */
+/** For a single member, restoring without names is correct. */
 const HAS_SEVERAL =
   /\b(?:all|both|each|every|three|five|other|[2-9]) (?:\w+ )?(?:nodes?|hosts?|members?|servers?|machines?|masters?|control[- ]planes?|VMs?)\b/i;
 
@@ -19,13 +19,13 @@ const detectRestoredAlone: Check = ({ lines, printed = [], told = [] }) => {
   const isNamed = typed.some(({ raw }) => raw.includes('--initial-cluster') || raw.endsWith('\\'));
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   const [only, ...others] = list;
-  // What a restore writes that was told no names.
+  // The defaults that a restore without names writes.
   const isDefault = only?.name === 'default' || only?.peerUrls.some((url) => /localhost|127\.0\.0\.1/.test(url));
   const isOfSeveral = [...lines.map(({ raw }) => raw), ...told.map(({ quote }) => quote)].some((text) =>
     HAS_SEVERAL.test(text),
   );
   if (!isOfSeveral || isNamed || typed.length + restored.length === 0) return [];
-  // Members that were not restored are called by one that they do not know.
+  // Members that were not restored get calls from an unknown member.
   const stranger = lines.find(({ raw }) => raw.includes(DEFAULT_ID));
   if (others.length > 0 || (isDefault !== true && (stranger === undefined || typed.length === 0))) return [];
   return {
@@ -46,7 +46,7 @@ const BY_TERMINAL =
 const IS_DAMAGED =
   /invalid database|expected sha256|snapshot missing hash|integrity check failed|file size too small|unexpected EOF/;
 
-/** A snapshot that came through a terminal: that changes line ends, and mixes messages in. */
+/** A terminal corrupts a snapshot: it converts line endings and mixes in messages. */
 const detectTerminalCopy: Check = inPastedText(({ lines }) => {
   const copied = lines.find(({ raw }) => BY_TERMINAL.test(raw));
   const damaged = lines.filter(({ raw }) => IS_DAMAGED.test(raw));

@@ -13,7 +13,7 @@ import { wrongCa } from '../trust/wrong-ca.ts';
 import type { Cause, Check, Suspicion } from '../types.ts';
 import { buildDatePattern, DATE_WITHOUT_TIMES } from './shared.ts';
 
-/** A log has the certificates that its host refuses, and these are never its own. */
+/** A member logs the certificates that it rejects, which are never its own. */
 const OF_REMOTES = t`Renew the certificates of {remotes}: those are the ones that are refused.`;
 
 /** A file that was printed again on the same host may have been renewed in between. */
@@ -24,7 +24,7 @@ const listNewestDates = ({ printed = [] }: Evidence): PrintedCertificate[] =>
     return certificates.filter(({ path }) => path === undefined || !again.some((each) => each.path === path));
   });
 
-/** Judged by the newest time in the text. A certificate alone was printed today. */
+/** Compares with the newest time in the text, or with the present if the text has none. */
 const detectPrintedExpiry: Check = (evidence) => {
   const isDated = evidence.lines.some(({ at }) => at !== undefined);
   if (!isDated && !isShownAlone(evidence)) return [];
@@ -42,11 +42,11 @@ const API_SERVER = /\b(?:kube-?)?api-?server\b|\/registry \[https:|--etcd-server
 
 const PKI = '/etc/kubernetes/pki';
 
-/** Set up by hand, it has its files elsewhere; and in a new cluster none has expired. */
+/** A manual setup keeps its files elsewhere, and in a new cluster none has expired. */
 const IS_OTHER =
   /--etcd-certfile[= ](?!\/etc\/kubernetes\/pki\/)|\/var\/lib\/kubernetes\/|\bthe hard way\b|\b(?:kubeadm init|first install|new cluster|fresh|setting up|set up|trying to install)\b/i;
 
-/** kubeadm makes this certificate for a year. Other tools keep it elsewhere. */
+/** kubeadm issues this certificate for one year. Other tools store it elsewhere. */
 const isOfKubeadm = (evidence: Evidence): boolean =>
   (evidence.manager === undefined || evidence.manager.kind === 'static-pod') &&
   listPlatforms(evidence).length === 0 &&

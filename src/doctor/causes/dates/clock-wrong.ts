@@ -52,11 +52,11 @@ const detectClockDrift: Check = (evidence) =>
     };
   });
 
-/** Seconds from which leases and elections suffer. */
+/** From this clock error on, leases and elections are affected. */
 const WRONG_SECONDS = 2;
 const NTP_OFFSET = /\bSystem time *: (?<seconds>[\d.]+) seconds (?<way>slow|fast) of NTP time/;
 
-/** In the words of a user. */
+/** As a user describes it. */
 const SAYS_WRONG =
   /\b(?:clocks?|time|date)\b(?! ?-?out).{0,40}\b(?:behind|ahead|in the (?:past|future)|out of sync|not in sync|drift\w*|(?:hours?|minutes?|days?) (?:off|late|slow|fast))\b/i;
 const SET_CLOCK: Remedy = {
@@ -67,7 +67,7 @@ const SET_CLOCK: Remedy = {
   commands: ['date -u', 'sudo chronyc makestep', 'timedatectl'],
 };
 
-/** Without a clock that runs on, a host has an old date after a power cut. */
+/** Hosts without a battery-backed clock boot with an old date. */
 const LOSES_TIME = /\bpower (?:cut|outage|failure|loss)\b|\blost power\b|\braspberry\b|\brpi\d?\b|\bpi@|\braspbian\b/i;
 const DAY_MS = 86_400_000;
 

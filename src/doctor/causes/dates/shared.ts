@@ -8,10 +8,7 @@ export const DATE_ERROR =
 export const DATE_WITHOUT_TIMES =
   /certificate has expired or is not yet valid(?!: current time \S+ is (?:after|before))/;
 
-/**
- * Clocks before this date are wrong, because clusters are younger: a Pi without a battery clock boots into 1970 or the date of
- * its image.
- */
+/** No cluster is older than this. A Pi without a battery-backed clock boots into 1970 or the date of its image. */
 const LONG_AGO = Date.UTC(2016, 0, 1);
 
 export const buildDatePattern = (order: 'after' | 'before', rule: Omit<Pattern, 'match'>): Pattern => ({

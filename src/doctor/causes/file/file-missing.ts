@@ -8,7 +8,7 @@ import { listFacts } from '../../printed/later.ts';
 import { type Cause, type Check, DOWN, ifContainer, type Observation } from '../types.ts';
 import { FILE_PATH, isNotDataFile } from './shared.ts';
 
-/** As value of a setting. */
+/** A path as the value of a setting. */
 const NAMED = /[\w-]{2,60}["']?\s*[:=]\s*["']?(?<path>\/[\w./+-]{1,300}\.(?:pem|crt|key|cert|cer))(?=["'\s,]|$)/g;
 /** Shows only a part of the folder. */
 const IS_PART = /[*?|]|\bgrep\b|\bhead\b/;
@@ -22,11 +22,11 @@ const listNamed = (lines: readonly LogLine[]): string[] => [
   ),
 ];
 
-/** Misspelt, or beside it. */
+/** The same directory, or a typo of it. */
 const isNear = (one: string, other: string): boolean =>
   posix.dirname(one) === posix.dirname(other) || countEdits(one, other) <= MAX_SLIPS;
 
-/** Files that settings in a text name, and a listing in the same text has not, or has in another folder. */
+/** Files that pasted settings name, but that a pasted listing lacks or shows in another directory. */
 const detectUnlistedFile: Check = ({ lines, printed = [] }) => {
   const files = listFacts(printed, 'files')
     .filter(({ command }) => /^(?:ls|ll)\b/.test(command) && !IS_PART.test(command))
@@ -66,7 +66,7 @@ export const fileMissing: Cause = {
     },
     { match: new RegExp(`\\bread ${FILE_PATH}: is a directory`), on: 'text', certainty: 'proved', isManual: true },
     { match: new RegExp(`ENOENT: no such file or directory, open '${FILE_PATH}'`), certainty: 'proved' },
-    // ls, cat and openssl. The path is searched for only where the error is: a text of slashes would take long.
+    // ls, cat and openssl. The lookbehind avoids slow matching on a text of slashes.
     { match: /: No such file(?<=(?<file>\/[^\s:"']{1,300}\.(?:pem|crt|key|cer|cert))['’]?[^:]{0,40}: No such file)/ },
     {
       match:

@@ -7,7 +7,7 @@ import { FILE_PATH, isNotDataFile } from './shared.ts';
 
 const CLOSED = /\bopen (?<file>\/[^\s:"]{1,300}\.(?:ya?ml|conf|json|env)): permission denied/;
 
-/** A configuration file that etcd may not open. Its folder can look like one of data: /var/snap/etcd. */
+/** A separate check, because the file's directory can look like a data directory: /var/snap/etcd. */
 const detectClosedSettings: Check = ({ lines }) =>
   lines.flatMap((line): Observation | [] => {
     const file = CLOSED.exec(line.raw)?.groups?.file;

@@ -19,7 +19,6 @@ const detectHttpsWithoutFiles = forEachPort((member, port, prefix) => {
   return t`should listen at ${url.url}, but neither --${certificate} nor --${key} is set`;
 });
 
-/** The protocol of each port: TLS or plain HTTP, client or peer. */
 const detectIncompleteKeyPair = forEachMember((member) =>
   ['', 'peer-', 'client-', 'peer-client-'].flatMap((prefix) => {
     const files = [`${prefix}cert-file`, `${prefix}key-file`];

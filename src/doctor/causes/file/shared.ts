@@ -6,16 +6,16 @@ import type { PrintedFile } from '../../printed/types.ts';
 import type { Check, Pattern } from '../types.ts';
 
 export const FILE_PATH = String.raw`(?<file>(?:[A-Za-z]:)?[/\\]?[^\s:"']{0,299}[^\s:"',])`;
-/** A file of etcd's data is no certificate: the family "data" covers it. */
+/** Files in the data directory belong to the causes of the "data" family. */
 const OF_DATA = /\.(?:wal|snap|tmp|touch|db)$|\/(?:member|wal|snap|data)(?:\/|$)|lost\+found|\.etcd(?:\/|$)/;
 /** TLS files, in any folder. */
 const OF_TLS = /\.(?:pem|crt|cer|cert|key|der|crl)$/i;
 export const isNotDataFile: Pattern['when'] = ({ raw }, { groups }) =>
   OF_TLS.test(groups?.file ?? '') || (!OF_DATA.test(groups?.file ?? '') && !/data.?dir|data directory/i.test(raw));
 
-/** Ports are no files. */
+/** Socket errors use the same wording. */
 const OF_NETWORK = /\b(?:listen|dial|accept4?|read|write) (?:tcp|udp)|\bbind:|\bsocket\b/;
-/** Only words of a program about a file; a folder that etcd has just made is on a file system that does not fit. */
+/** The message must name a file. A failed rename of a new WAL directory means an unsuitable file system. */
 const OF_FILE = /[\\/]\S|\b(?:wal|snap|database|backend|db|file)\b/i;
 const RENAMES_NEW_FOLDER = /\.tmp \S+wal: /;
 
@@ -23,9 +23,8 @@ const isAboutFile = ({ raw }: LogLine): boolean =>
   OF_FILE.test(raw) && !OF_NETWORK.test(raw) && !RENAMES_NEW_FOLDER.test(raw);
 
 /**
- * The reason that the operating system gives when etcd cannot write its files: it decides, and excludes the other causes of a
- * failed write. Those that all systems have are line rules of their causes; here are the words of Windows, and reasons beside a
- * failed write. Finds the lines with a reason, which then need no other cause.
+ * Finds failed writes by the operating system's reason, mostly in the wording of Windows. Claiming these lines excludes
+ * the other causes of a failed write.
  */
 export const detectSystemError =
   (reason: RegExp): Check =>

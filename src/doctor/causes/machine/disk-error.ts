@@ -54,7 +54,8 @@ export const diskError: Cause = {
         /stale (?:NFS )?file handle/,
       ]),
       certainty: 'proved',
-      // systemd gets the same error from control groups in a container, and goes on. Without settings etcd takes its working directory.
+      // In a container, systemd gets this error for control groups and continues. Without settings, etcd writes to its
+      // working directory.
       when: ({ program, raw }) => program !== 'systemd' && !WITHOUT_DATA_DIR.test(raw),
     },
   ],

@@ -4,11 +4,11 @@ import { detectSystemError } from '../file/shared.ts';
 import { type Cause, DOWN, type Pattern } from '../types.ts';
 
 /**
- * etcd reserves this many for itself and does not start with fewer. Further clients wait without an error (embed,
+ * etcd reserves this many descriptors and does not start with fewer. Further clients wait without an error (embed,
  * reservedInternalFDNum).
  */
 const RESERVED_FILES = 150;
-/** etcd itself warns at 80 per cent (etcdserver, monitorFileDescriptor). */
+/** etcd itself warns at 80 percent (etcdserver, monitorFileDescriptor). */
 const FULL = 0.8;
 
 const detectLowFileLimit = forEachMember(({ name, process, directives = [] }) => {
@@ -23,7 +23,7 @@ const detectLowFileLimit = forEachMember(({ name, process, directives = [] }) =>
     : undefined;
 });
 
-/** Of the cause fd-limit: a seccomp profile that is older than the C library of the image, or a limit of threads. */
+/** A seccomp profile that is older than the image's C library, or a thread limit. */
 const THREAD_PATTERNS: readonly Pattern[] = [
   {
     match:

@@ -5,7 +5,7 @@ import { quoteLine } from '../../engine/patterns.ts';
 import type { Cause, Check } from '../types.ts';
 import { findLogged, PAUSE, STALLS } from './shared.ts';
 
-/** A user who saw it in the log of the hypervisor. */
+/** The user mentions a pause of the virtual machine. */
 const detectReportedPause: Check = inPastedText(({ lines }) => {
   const stall = findLogged(lines, STALLS);
   const said = lines.find(({ raw, program }) => program !== 'etcd' && PAUSE.test(raw));

@@ -20,7 +20,7 @@ const STOPPED = /received (?:terminated|hangup) signal|received signal; shutting
 const PACKAGE =
   /\b(?:Setting up|Unpacking|Preparing to unpack|Installing|Upgrad(?:ed|ing)|Updated|Upgrade)\b:? {1,4}\S*etcd|\bupgrade (?:\S*\/)?etcd\S*|\bneedrestart\b|\bRestarting services\b|\betcd-\d\S* +(?:upgraded|updated)/i;
 
-/** Rows of apt read like the sentences of a user. */
+/** apt's output can be mistaken for the user's prose. */
 const BY_APT = /^(?:Setting up|Unpacking|Preparing to unpack) /;
 
 /** A package manager restarts the service whose files it changes. */
@@ -40,7 +40,7 @@ const detectPackageUpgrade: Check = inPastedText(({ lines }) => {
 
 const isAfterBoot = ({ told = [] }: Evidence) =>
   told.find(({ event, quote }) => event === 'rebooted' || event === 'power-cut' || /\b(?:re)?boot\w*\b/i.test(quote));
-/** systemctl status, of a unit that nobody enabled. */
+/** "systemctl status" of a unit that is not enabled. */
 const DISABLED = /^Loaded: loaded \(.*\.service; disabled\b/;
 const LEFT_OFF = /\bExited \((?:0|137|143|255)\)/;
 
@@ -57,7 +57,7 @@ const DOCKER: Remedy = {
   ],
 };
 
-/** It ended with the host, and nothing starts it again. */
+/** The service stopped at a reboot and is not enabled. */
 const detectLeftOff: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const told = isAfterBoot(evidence);
@@ -87,13 +87,13 @@ const detectLeftOff: Check = inPastedText((evidence) => {
   ];
 });
 
-/** Ctrl-C sends "interrupt": a user wanted that. */
+/** Excludes "interrupt", which is the user's Ctrl-C. */
 const SIGNAL = /^received (?:terminated|hangup) signal|^received signal; shutting down/;
 const SERVING = /ready to serve client requests|serving (?:insecure )?client (?:traffic|requests)/;
-/** What users write of a member that is ended. */
+/** How users describe a member that gets terminated. */
 const ENDS =
   /restart|re-start|shut|stop|terminat|kill|crash|exit|die[sd]?\b|down\b|respon[ds]|unavailable|loop|neu ?start|beendet|redémarr|arrêt|перезапус|останавл|重启|停止|退出/i;
-/** A user who stops etcd has worked with it for longer, or typed the stop. */
+/** A deliberate stop comes later than this after the start, or its command is in the text. */
 const SOON_MS = 5 * 60_000;
 
 const COMMANDS: Partial<Record<Manager['kind'], Remedy['commands']>> = {
@@ -107,7 +107,7 @@ const COMMANDS: Partial<Record<Manager['kind'], Remedy['commands']>> = {
   ],
 };
 
-/** Without a known manager etcd is most often a pod whose log was copied. */
+/** Without a known service manager, the log is most often that of a pod. */
 const createSteps = (kind: Manager['kind'] | undefined): Remedy | undefined => {
   if (kind === 'systemd')
     return {
@@ -154,7 +154,7 @@ function findUptime(stop: LogLine, lines: readonly LogLine[]): number | undefine
   return starts.length === 0 || stop.at === undefined ? undefined : stop.at - Math.max(...starts);
 }
 
-/** A stop in order that no user wanted: something ends etcd from outside, again and again or soon after its start. */
+/** A clean shutdown that the user did not ask for: repeated, or soon after the start. */
 const detectUnwantedStop: Check = inPastedText(({ lines, told = [], manager }) => {
   const stops = lines.filter((line) => isStop(line));
   const [stop] = stops;
@@ -205,7 +205,7 @@ export const hostRestarted: Cause = {
       // A probe that lacks a certificate has a cause of its own.
       when: ifText((lines) => !hasTlsError(lines)),
     },
-    // No administrator stops a pod by a signal.
+    // In a static pod, the signal comes from the kubelet.
     { match: STOP_SIGNAL, on: 'text', when: ifText((lines) => detectManager(lines)?.kind === 'static-pod') },
     { match: STOP_SIGNAL, on: 'text', certainty: 'possible', when: ifText((lines) => !isOrderlyStop(lines)) },
   ],

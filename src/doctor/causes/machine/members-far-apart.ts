@@ -4,10 +4,10 @@ import { quoteLine } from '../../engine/patterns.ts';
 import type { Cause, Check } from '../types.ts';
 
 const ROUND_TRIP = /\b(?:rtt|round-trip) min\/avg\/max\S* = [\d.]+\/(?<mean>[\d.]+)\/(?<most>[\d.]+)/;
-/** Of leaders, candidates and lost connections. */
+/** Signs of unstable leadership. */
 const UNREST =
   /failed to send out heartbeat on time|starting a new election|lost leader|elected leader|leader changed|no leader|stepped down|request timed out|deadline exceeded/i;
-/** Default of --heartbeat-interval; above half of it elections begin without a reason. */
+/** The default of --heartbeat-interval. A round trip above half of it causes needless elections. */
 const HEARTBEAT_MS = 100;
 /** --election-timeout should be ten times as long. */
 const TIMES = 10;

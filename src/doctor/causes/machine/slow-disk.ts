@@ -10,15 +10,15 @@ const listLeaders = judgeOnce(
   (lines) => new Set(lines.filter(({ message }) => /became leader at term/.test(message)).map(({ host }) => host)),
 );
 
-/** Each reads or writes much at its time. */
+/** Jobs with heavy disk I/O. */
 const JOB =
   /\b(?<job>fstrim|Discard unused blocks|(?:vm )?backups?|rsync|borg|restic|veeam|updatedb|mlocate|aide|clamscan|(?:anti)?virus scan(?:ner)?|btrfs scrub|zpool scrub|scrub(?:bing)?|e4defrag|logrotate|pg_dump\w*|mysqldump)\b/i;
-/** "After restoring a backup" is no job that runs. */
+/** "After restoring a backup" is not a running job. */
 const NO_JOB = /\b(?:restor\w+|from|no|without|old|a) (?:the |a |an |our )?(?:\w+ )?backups?\b/i;
 
 /** Only a slow disk makes these; the others have many reasons. */
 const OF_DISK = /slow fdatasync|sync duration of|took too long|likely from slow disk|failed to send out heartbeat/i;
-/** A user saw both at the same time. */
+/** The user says that both happen at the same time. */
 const AT_ONCE =
   /\b(?:when(?:ever)?|while|during|since|every (?:night|day|sunday|hour|time)|nightly|each night|at (?:night|midnight|\d\d?[:.]\d\d)|same time|exactly)\b/i;
 
@@ -152,7 +152,7 @@ function readRaid(lines: readonly LogLine[]): Observation | [] {
   };
 }
 
-/** What tools of the system measured on a host, as a pasted text shows it: iostat, fio, mdstat, chronyc, timedatectl. */
+/** Evaluates pasted output of mdstat, fio and iostat. */
 const detectMeasuredDisk: Check = inPastedText(({ lines }) => {
   // The rebuild is why the disk is busy.
   const [found] = [readRaid(lines), readFio(lines), readIostat(lines)].flat();

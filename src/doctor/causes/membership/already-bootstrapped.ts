@@ -11,7 +11,7 @@ import { listSentences } from '../../queries.ts';
 import { ADD_MEMBER, REJOIN_REMEDIES, REMOVE_MEMBER, REPLACE_WITH_PROFILE } from '../remedies.ts';
 import { type Cause, type Check, DOWN, ifOthersHealthy, ifQuorumLost, type Pattern } from '../types.ts';
 
-/** Static pods have a folder of their host, and no volume claims. */
+/** Static pods use a host directory, not volume claims. */
 const isOfPod = (lines: readonly LogLine[]): boolean =>
   lines.some(({ raw }) => /\b(?:pods?|statefulsets?|helm|charts?|emptyDir|pvc|persistentvolume\w*)\b/i.test(raw)) &&
   !lines.some(({ raw }) => /\bkubeadm\b|\/etc\/kubernetes\/manifests|\bkubelet\b|\b(?:k3s|rke2)\b/i.test(raw));
@@ -67,13 +67,13 @@ const HAS_OTHERS =
 /** etcd does not answer on the host itself, or the member list is not what it should be. */
 const IS_DOWN = /(?:127\.0\.0\.1|localhost|\[::1\]):(?:2379|2380|4001)\b.{0,120}refused|etcd cluster is unavailable/;
 
-/** A user tells of a new disk or a new host, and that it does not join: the others still have its old entry. */
+/** The user mentions a new disk or host that fails to join: the other members still have its old entry. */
 const detectLostMember: Check = inPastedText(({ lines, told = [], printed = [] }) => {
   const lost = told.filter(({ event }) => event === 'disk-lost' || event === 'host-remade');
   const trouble = told.filter(({ event }) => event === 'complains');
   const hasOthers = [...lost, ...trouble].some(({ quote }) => HAS_OTHERS.test(quote));
   const down = lines.filter(({ raw }) => IS_DOWN.test(raw));
-  // etcd’s own words say more than those of its user.
+  // etcd's own errors outrank the user's description.
   const isExplained = lines.some(({ isOwn, level }) => isOwn && level !== undefined && /warn|error|fatal/.test(level));
   const isStarted = printed.some(({ services = [] }) => services.some(({ isRunning }) => isRunning));
   if (lost.length === 0 || down.length === 0 || !hasOthers || isExplained || isStarted) return [];
@@ -97,12 +97,12 @@ const detectLostMember: Check = inPastedText(({ lines, told = [], printed = [] }
 /** The leader knows of many entries that this member had confirmed. Its log has none, or only those of a first start. */
 const HAS_NOTHING = /tocommit\(\d{2,}\) is out of range \[lastIndex\(\d\)\]/;
 
-/** Only a leader says so, of a member whose log lacks what it had confirmed. */
+/** Only a leader logs this, about a member that lost entries it had acknowledged. */
 const LEADER_WAITS = /received (?:msgApp|MsgAppResp) rejection\b.{0,120}? from (?<member>[0-9a-f]{8,16})/;
 const NO_DATA =
   /\b(?:no|empty|lost|missing|without|new|fresh|wiped|deleted) (?:its |the |an? |any )?(?:\w+ )?data(?:[- ]?dir\w*)?\b/i;
 
-/** The same from the other side: the leader’s log, and what a user writes of the other member. */
+/** The same fault as seen in the leader's log, together with the user's description. */
 const detectEmptyFollower: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const rejected = lines.filter(({ raw }) => LEADER_WAITS.test(raw));

@@ -29,7 +29,7 @@ import { IS_FORCED } from './shared.ts';
 
 type Values = readonly (readonly [member: MemberEvidence, value: string])[];
 
-/** Different IDs; before the first start, different values of what an ID is computed from (names, peer URLs, token). */
+/** Compares cluster IDs or, before the first start, what they are computed from: names, peer URLs and token. */
 function detectClusterIdMismatch(evidence: Evidence): Observation[] {
   const { members, lines } = evidence;
   const ids: Values = members.flatMap((member) => {
@@ -43,7 +43,7 @@ function detectClusterIdMismatch(evidence: Evidence): Observation[] {
   const starting = members.filter((member) => isNew(member) && !isJoining(member));
   const fresh = isSaid ? members.filter(hasKnownSettings) : starting;
   const old = members.filter((member) => hasKnownSettings(member) && isInitialised(member) === true);
-  // One that is listed as started has lost its data, which was of the same cluster; one without a list starts alone.
+  // A member that is listed as started lost data of this same cluster. One without a list starts alone.
   const areNew = starting.every(
     (member) =>
       parseInitialCluster(member).length > 1 && checkNewMember(member, evidence)?.[0] !== 'already-bootstrapped',
@@ -109,7 +109,7 @@ function listMinority(values: Values): MemberEvidence[] {
 
 const MISMATCH = /cluster ID mismatch/i;
 
-/** A cluster of one has nobody that could have other settings. */
+/** In a single-member cluster, no other member can have different settings. */
 const detectFormerCluster: Check = ({ lines, members }) => {
   const [alone, ...others] = members.filter((member) => parseInitialCluster(member).length > 0);
   const refused = lines.filter(({ message }) => MISMATCH.test(message));
@@ -238,7 +238,7 @@ function startAnew(evidence: Evidence, folder: string | undefined): Remedy & { i
   };
 }
 
-/** Members refuse each other, and the text has their start commands: they show whether the settings or old data are to blame. */
+/** Uses the members' start commands to decide between different settings and old data. */
 const detectEarlierStart: Check = inPastedText((evidence) => {
   const refused = evidence.lines.filter(({ raw }) => /cluster[- ]ID mismatch/i.test(raw));
   const logged = refused.find(({ isProse }) => isProse !== true);

@@ -6,7 +6,7 @@ import { ADD_MEMBER, MOVE_DATA, REMOVE_MEMBER, REPLACE_WITH_PROFILE } from '../r
 import { type Cause, type Check, DOWN, ifOthersHealthy } from '../types.ts';
 import { IS_FORCED, PERMANENTLY_REMOVED } from './shared.ts';
 
-/** The flag is meant for one start. Left in the settings, each later start makes a cluster of one again. */
+/** The flag is meant for one start. If it stays in the settings, every restart drops the other members again. */
 const detectLeftFlag: Check = inPastedText(({ lines }) => {
   const removed = lines.filter(({ raw }) => PERMANENTLY_REMOVED.test(raw));
   const flag = lines.find(({ raw, isProse }) => isProse !== true && IS_FORCED.test(raw));

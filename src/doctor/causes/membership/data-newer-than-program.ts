@@ -9,7 +9,7 @@ import { type Cause, type Check, DOWN, type RemedyStep } from '../types.ts';
 const REFUSES =
   /(?:cluster cannot be downgraded|invalid downgrade;) \(current version: (?<program>\S+) is lower than determined cluster version: (?<data>[\d.]+\d)|invalid downgrade; server version is lower than determined/;
 
-/** The copy is of one member alone. Brought back beside others that went on, it would be behind what it has promised them. */
+/** kubeadm's backup is of one member only. Restored next to running members, it would lack entries that it had acknowledged. */
 const FROM_KUBEADM: readonly RemedyStep[] = [
   t`With kubeadm the version is that of the image in /etc/kubernetes/manifests/etcd.yaml. Write the newer one there, or repeat the upgrade once its reason to roll back is gone.`,
   t`If this control plane is the only one, there is another way: kubeadm copied the data before the upgrade (the folder "etcd" in kubeadm-backup-etcd-…). Stop the kubelet, move /var/lib/etcd away and keep it, put that copy in its place, start the kubelet. Later writes are missing then.`,
@@ -26,7 +26,6 @@ function readVersions({ message, error, fields }: LogLine): { program?: string; 
   return { ...(program !== undefined && { program }), ...(data !== undefined && { data }) };
 }
 
-/** An etcd that is older than its data, with the versions that it tells. */
 const detectOlderProgram: Check = (evidence) =>
   evidence.lines.flatMap((line) => {
     const versions = readVersions(line);

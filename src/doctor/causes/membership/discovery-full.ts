@@ -2,7 +2,7 @@ import { t } from '../../../base/language.ts';
 import { type Cause, DOWN } from '../types.ts';
 import { ASK_OTHERS, ASK_PEER, JOIN_WITHOUT_DISCOVERY, RESTART_DISCOVERY } from './shared.ts';
 
-/** What etcd says in the same breath, or the service's own answer. */
+/** A more specific discovery error in the same log. */
 const HAS_OTHER_REASON =
   /duplicate(?:d)? (?:id|name)|registered with discovery|discovery: (?!cluster is full)\w|retrying in|SRV/i;
 
@@ -13,7 +13,7 @@ export const discoveryFull: Cause = {
   explanation: t`A discovery URL makes one cluster of a fixed size. Further members join the running cluster itself, and another cluster needs another URL.`,
   patterns: [
     { match: /discovery: cluster is full|discovery cluster (?:is )?full/, on: 'text', certainty: 'proved' },
-    // etcd says so of each failure that it has no other words for.
+    // etcd also logs this for any unspecific discovery failure.
     {
       match:
         /discovery token was already used|do not reuse (?:the )?discovery token|discovery token \S{1,300} was used, but failed/,

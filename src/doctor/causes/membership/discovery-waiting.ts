@@ -38,10 +38,7 @@ function readWaiting(line: LogLine): Waiting | undefined {
   return Number.isNaN(found + missing) || missing < 1 ? undefined : { line, found, missing };
 }
 
-/**
- * The first start through a discovery service, as etcd's log tells it: who has registered, and who is awaited. A start that waits
- * has not failed, and is not healthy: etcd answers no client yet.
- */
+/** A member that waits for others to register has not failed, but serves no clients yet. */
 const detectDiscoveryWait: Check = ({ lines, printed = [] }) => {
   const last = lines.flatMap((line) => readWaiting(line) ?? []).at(-1);
   if (last === undefined) return [];

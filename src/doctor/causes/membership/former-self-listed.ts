@@ -6,18 +6,18 @@ import type { Evidence } from '../../evidence.ts';
 import { parseUrl } from '../../queries.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
-/** What a cluster answers while one of its members does not work. */
+/** Errors of a cluster in which one member is down. */
 const REFUSES_MEMBERS = /unhealthy cluster|not enough started members|Peer URLs already exists|duplicate node name/;
 
 const DELETE_NODE = t`K3s and RKE2 do that when the old node is deleted: kubectl delete node {node}. Leave the data of the other servers as it is.`;
 
-/** Clients of members listen where etcd does by default. */
+/** Assumes the default client port. */
 const toEndpoint = (url: string): string => `${parseUrl(url)?.scheme ?? 'https'}://${parseUrl(url)?.host}:2379`;
 
-/** K3s and RKE2 name a member like its node, with eight digits behind it. */
+/** K3s and RKE2 name a member after its node, with a suffix of eight digits. */
 const toNode = (name: string): string => name.replace(/-[0-9a-f]{8}$/, '');
 
-/** A host that was set up anew has another name, and its old self is still listed with the same address. */
+/** A reinstalled host has a new member name, while its old entry is still listed with the same address. */
 function findFormerSelf({ members, newcomer, line }: MemberList, { lines, manager }: Evidence): Observation | [] {
   const former = members.find(({ name, url }) => url === newcomer?.url && name !== '' && name !== newcomer.name);
   const others = members.filter((each) => each !== former);
@@ -46,7 +46,7 @@ function findFormerSelf({ members, newcomer, line }: MemberList, { lines, manage
   };
 }
 
-/** K3s and RKE2 let no second server with the name of a listed node in. */
+/** K3s and RKE2 reject a second server with the name of a listed node. */
 const DUPLICATE_NODE = /duplicate node name found/;
 
 const findFormerNode = ({ lines }: Evidence): Observation[] => {
@@ -69,7 +69,7 @@ const findFormerNode = ({ lines }: Evidence): Observation[] => {
   ];
 };
 
-/** One host, or one address, as two members: what member lists of the same text show when they are compared. */
+/** One host or address that appears as two members in the pasted member lists. */
 const detectFormerSelf: Check = (evidence) => [
   ...listMemberLists(evidence)
     .flatMap((list) => findFormerSelf(list, evidence))

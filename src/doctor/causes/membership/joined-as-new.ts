@@ -15,7 +15,7 @@ const STEPS: Remedy = {
   commands: ['etcdctl --endpoints=PEER:2379 member list', ({ settings }) => settings],
 };
 
-/** The others still have the entry of the host as it was before. */
+/** The other members still have the host's old entry. */
 const AFTER_LOSS: Remedy = {
   instructions: [
     t`Stop etcd on {host}, and on no other member: it has made a new, empty cluster of its own. The others have the data, and theirs stays as it is.`,
@@ -35,7 +35,7 @@ const AFTER_LOSS: Remedy = {
 const isSibling = (one: string, other: string): boolean =>
   /\d$/.test(one) && one !== other && one.replace(/\d+$/, '') === other.replace(/\d+$/, '');
 
-/** One list has a member that, by another list, is alone under another ID, or lacks one that is a cluster by itself. */
+/** Two member lists that disagree: one of them shows a member as a cluster of its own. */
 function compareLists(evidence: Evidence): Observation[] {
   const lists = listMemberLists(evidence).filter(({ line }) => line === undefined);
   const alone = lists.flatMap(({ members }) => (members.length === 1 ? members : []));
@@ -110,7 +110,7 @@ const IS_FOREIGN = /failed to find (?:member|remote peer)|cluster ID mismatch/i;
 const startsAnew = (member: MemberEvidence): boolean =>
   parseInitialCluster(member).length > 1 && !/existing/.test(getSettingValue(member, 'initial-cluster-state'));
 
-/** The state is "new" where it is not set. Only a user tells that the cluster was there before. */
+/** The state defaults to "new". Only the user can say that the cluster existed before. */
 function compareSettings({ lines, members, told = [] }: Evidence): Observation | [] {
   const foreign = lines.filter(({ raw }) => IS_FOREIGN.test(raw));
   const isAdded =

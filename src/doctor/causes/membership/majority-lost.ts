@@ -12,14 +12,14 @@ import { type Cause, type Check, ifQuorumLost, type Remedy, type RemedyStep } fr
 import { FOR_GOOD, findGoneForGood, MEMBER_WORDS } from './shared.ts';
 
 interface Count {
-  /** 0: not known, and yet too few are left. */
+  /** 0 if unknown, although too few are left. */
   total: number;
   /** Members that are gone or do not answer. */
   down: number;
   /** Names or addresses of those, where known. */
   hosts: string[];
   evidence: string[];
-  /** The sentence that counts them says that they do not come back. */
+  /** The user says that they will not come back. */
   isForGood?: boolean;
 }
 
@@ -79,7 +79,7 @@ function countListed({ lines, printed = [] }: Evidence): Count | undefined {
   };
 }
 
-/** A member asks the others for their votes, and gets only its own. */
+/** A member that requests votes and gets only its own. */
 function countVotes({ lines }: Evidence): Count | undefined {
   const find = (pattern: RegExp): string[] =>
     unique(lines.flatMap(({ raw }) => pattern.exec(raw)?.slice(1).find(Boolean) ?? []));
@@ -170,7 +170,7 @@ function countTold(evidence: Evidence): Count | undefined {
 /** Reasons that keep running members from each other. */
 const HAS_REASON = /x509|tls: |ID mismatch|no such host|address already in use|panic: |permanently removed|not match/i;
 const IS_UNNAMED = /no such host/;
-/** A connection that fails is no sign by itself: the others may work without that member. */
+/** A failed connection alone proves nothing: the others may have a quorum without that member. */
 const isStuck = ({ raw, isProse }: LogLine): boolean => !isProse && IS_STUCK.test(raw) && !IS_DOWN.test(raw);
 
 const REBUILD: readonly RemedyStep[] = [
@@ -181,7 +181,7 @@ const BY_FLAG = t`Then start it once with --force-new-cluster added to its setti
 const BY_K3S = t`Then run "server --cluster-reset" of K3s or RKE2 there: it keeps the data, and makes a cluster of one. Start the service as usual afterwards, and let new servers join with an empty server/db folder.`;
 const BY_MANIFEST = t`Then add --force-new-cluster to the command in /etc/kubernetes/manifests/etcd.yaml: etcd keeps the data, and is a cluster of one. Once it answers, take the flag out again, and let new control planes join with kubeadm.`;
 
-/** The copy of "etcdctl backup" knows the members of its old cluster, and is made to be started without them. */
+/** An "etcdctl backup" copy lists the members of its old cluster, and is meant to be started without them. */
 const FROM_BACKUP: Remedy = {
   instructions: [
     ifQuorumLost(
@@ -227,7 +227,7 @@ function chooseSteps(evidence: Evidence, { total, hosts, isForGood }: Count): Re
 const detectMajorityLoss: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const stuck = lines.filter(isStuck);
-  // The names of hosts that are gone for good go with them.
+  // Names of deleted hosts no longer resolve.
   const isGone = findGoneForGood(evidence) !== undefined;
   const hasReason = lines.some(({ raw }) => HAS_REASON.test(raw) && !(isGone && IS_UNNAMED.test(raw)));
   if (stuck.length === 0 || hasReason) return [];

@@ -38,7 +38,7 @@ const KINDS = [
   },
 ] satisfies Pattern[];
 
-/** What etcd-manager (kops) waits for: it changes a cluster only while enough hosts run it. */
+/** etcd-manager (kOps) changes a cluster only while enough hosts run it. */
 const detectWaitingManager: Check = ({ lines }) => {
   for (const { match, ...remedy } of KINDS) {
     const said = lines.filter(({ raw }) => match.test(raw));

@@ -58,7 +58,7 @@ const ADDED =
   /^Member +(?<id>[0-9a-f]{8,16}) added to cluster|^Added member named \S+ with ID (?<old>[0-9a-f]{8,16}) to cluster/;
 const STUCK = /deadline exceeded|request timed out|no leader|cluster is unavailable/;
 
-/** A command of the text added a member, and from then on the cluster answers none. */
+/** The cluster stopped answering after a "member add" in the text. */
 const detectAddedAndStuck: Check = inPastedText(({ lines, printed = [] }) => {
   const rows = lines.toSorted((a, b) => (a.row ?? 0) - (b.row ?? 0));
   const at = rows.findIndex(({ raw }) => ADDED.test(raw));

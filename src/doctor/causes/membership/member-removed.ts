@@ -48,7 +48,7 @@ const CALLS =
   /failed to find (?:member|remote peer)(?: (?<old>[0-9a-f]{8,16}))? in cluster|"remote-peer-id-from": ?"(?<id>[0-9a-f]{8,16})"/g;
 const IS_WELL = /\b(?:healthy|works?|working|fine|all started|exactly|only our)\b/i;
 
-/** A host that is in no member list goes on calling a cluster that works. */
+/** A host that is not a member keeps connecting to a healthy cluster. */
 const detectStranger: Check = inPastedText((evidence) => {
   const { lines, printed = [] } = evidence;
   const calls = lines.filter(({ raw }) => /failed to find (?:member|remote peer)/.test(raw));

@@ -10,10 +10,10 @@ import { type Cause, type Check, DOWN, ifOthersHealthy, onlyIf } from '../types.
 
 const JOINS = /control-plane-join|kubeadm join|\bmember add\b|\betcd cluster to be available/;
 
-/** What is no URL tells of no other host. */
+/** A value that is not a URL counts as local. */
 const isLocal = (url = ''): boolean => isLoopback(parseUrl(url)?.host ?? 'localhost');
 
-/** A member that is listed with an address of its own host alone: right for a cluster of one, until a second member joins. */
+/** A loopback peer URL works for a single member, until a second one joins. */
 const detectLoopbackPeer: Check = inPastedText(({ lines, printed = [], told = [] }) => {
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   const local = list.find(({ name, peerUrls }) => name !== '' && isLocal(peerUrls[0]));

@@ -5,7 +5,7 @@ import type { Cause, Check } from '../types.ts';
 
 const ADDS = /\bmember add (?<name>[\w.-]+) (?:--peer-urls[= ])?["']?(?<url>https?:\/\/[^\s"',]+)/;
 
-/** "member add" with an address that a listed member has. Whether that one still runs, the text does not show. */
+/** "member add" with the address of a listed member. The text does not show whether that member still runs. */
 const detectTakenUrl: Check = (evidence) => {
   const refused = evidence.lines.filter(({ raw }) => /Peer URLs already exists|membership: peerURL exists/.test(raw));
   const typed = evidence.lines.map(({ raw }) => ADDS.exec(raw)?.groups).findLast((each) => each !== undefined);

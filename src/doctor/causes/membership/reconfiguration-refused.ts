@@ -18,7 +18,7 @@ const JOINS_TOGETHER = [
   new RegExp(String.raw`\b${SEVERAL}\b[^.;]{0,60}\b${JOIN}\b[^.;]{0,60}\b${TOGETHER}\b`, 'i'),
   new RegExp(String.raw`\b${TOGETHER}\b[^.;]{0,60}\b${JOIN}\b[^.;]{0,60}\b${SEVERAL}\b`, 'i'),
 ];
-/** Before those words: it is not what happened. */
+/** A negation before those words. */
 const IS_DENIED = /(?:\b(?:not|never|without|instead of|avoid)|n['’]t) (?:\w+ )?$/i;
 
 const joinsTogether = (sentence: string): boolean =>
@@ -27,7 +27,7 @@ const joinsTogether = (sentence: string): boolean =>
     return found !== null && !IS_DENIED.test(sentence.slice(0, found.index));
   });
 
-/** What a server says that waits for its own etcd. */
+/** Messages of a server that waits for its own etcd. */
 const WAITS =
   /(?:127\.0\.0\.1|localhost|\[::1\]):(?:2379|2380|6443|6444|9345)\b.{0,200}refused|data store connection|to be ready|deadline exceeded|rbac role|unhealthy cluster|too many learner|count is unequal|not enough started|request timed out/;
 const HAS_OTHER_REASON = /x509|tls: |permission denied|no space|ID mismatch|panic: /i;
@@ -66,7 +66,7 @@ const detectJoinedTogether: Check = inPastedText((evidence) => {
   };
 });
 
-/** etcd answered, and could not bring the change to more than half of its members. */
+/** etcd answered, but could not commit the change on a majority. */
 const STUCK =
   /error trying to (?:add|remove|update|promote) member \S{1,40}: (?:context deadline|client: etcd cluster is un)|etcdserver: request timed out/;
 const CHANGES_MEMBERS =

@@ -12,7 +12,7 @@ import { type Cause, type Check, DOWN } from '../types.ts';
 /** Members that etcd reads from its own data at a start. */
 interface StoredMember extends ListedMember {
   line: LogLine;
-  /** The older store (API v2), which 3.5 goes by, does not have it. */
+  /** Missing in the older store (API v2), which 3.5 uses. */
   isInNewStoreOnly: boolean;
 }
 
@@ -37,14 +37,14 @@ const listStoredMembers = memoize(({ lines }: Evidence): StoredMember[] =>
 const findTwins = ({ members }: Pick<MemberList, 'members'>): ListedMember[] =>
   members.filter(({ id, url }) => url !== '' && members.some((each) => each.url === url && each.id !== id));
 
-/** A member that dials itself has another one's entry with its own address. */
+/** A member that dials itself has a second entry with its own address. */
 const dialsItself = ({ fields }: LogLine): boolean =>
   fields['local-member-id'] !== undefined &&
   [fields['remote-peer-id'], fields['remote-peer-id-from']].includes(fields['local-member-id']);
 
 /**
- * 3.5 goes by the older of its two member stores, 3.6 by the newer one, which in old clusters still has members that were removed
- * long ago. A member that was added a moment ago is also in the newer one only: the other one with its address is gone then.
+ * 3.5 reads members from the older of two stores, and 3.6 from the newer one, which in old clusters still has removed
+ * members. A newly added member is also only in the newer store, but then no other entry has its address.
  */
 const detectReturnedMembers: Check = (evidence) => {
   const { lines } = evidence;

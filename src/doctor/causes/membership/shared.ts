@@ -9,14 +9,14 @@ export const JOIN_WITHOUT_DISCOVERY = t`If they do, leave them as they are, and 
 export const RESTART_DISCOVERY = t`Only if no cluster has come up yet: make a new URL for the number of members that you have, and start all of them with it. A URL works once.`;
 export const ASK_PEER = 'etcdctl --endpoints=PEER:2379 member list';
 
-/** The start script of a container asks for the member that its volume names; no user typed that. */
+/** Whether the command came from a container's start script rather than from the user. */
 export const isOfStartScript = judgeOnce(
   (lines) =>
     ['pod', 'container'].includes(detectManager(lines)?.kind ?? '') &&
     !lines.some(({ raw }) => /\betcdctl .*\bmember (?:remove|update|promote)\b/.test(raw)),
 );
 
-/** As a flag, a variable, a key or in words, and neither switched off nor denied. */
+/** As a flag, variable, key or in prose, unless it is disabled or negated. */
 export const IS_FORCED =
   /(?<!(?:\b(?:not|never|without|no)|n['’]t) (?:\w+ ){0,2}-{0,2})force.new.cluster(?!["']?[=: ]+["']?false)/i;
 

@@ -29,7 +29,7 @@ function detectIncompatibleVersions({ members }: Evidence): Observation | [] {
   const text = t`${low.name} has etcd ${low.version}, ${high.name} ${high.version}: more than one minor version apart.`;
   const countDistant = ({ version }: { version: string }): number =>
     known.filter((other) => compareMembers([version, other.version]) === 'too-far').length;
-  // The cluster runs what most members run. Where neither is rarer, the upgrade went too far.
+  // The minority version is blamed; on a tie, the newer one.
   const hosts = (countDistant(low) > countDistant(high) ? [low] : [high]).flatMap(({ version }) =>
     known.flatMap((each) => (compareMembers([version, each.version]) === 'equal' ? each.name : [])),
   );
@@ -93,7 +93,7 @@ export const versionIncompatible: Cause = {
     {
       match: anyCaseOf([
         'cluster version of remote member is not compatible',
-        // 2.x wrote it with a slip.
+        // 2.x misspelled the word.
         /incomp(?:a)?tible with current running cluster/,
         'server version incompatib',
         'request version incompatibility',

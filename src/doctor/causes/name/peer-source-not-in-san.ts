@@ -57,7 +57,7 @@ function refusal(evidence: Evidence, caller: MemberEvidence, acceptor: MemberEvi
   if (dnsNames.length + ipAddresses.length === 0 || isValidForHost({ dnsNames: [], ipAddresses }, address))
     return undefined;
   const plain = dnsNames.filter((name) => !name.startsWith('*.'));
-  // The resolver of the dialled member counts. If a name was not queried there, the result is open.
+  // The resolver of the dialed member counts. If a name was not queried there, the result is open.
   const looked = plain.flatMap((name) => {
     const found = resolve(evidence, acceptor, name);
     return found === undefined ? [] : { name, ...found };

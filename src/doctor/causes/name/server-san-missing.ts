@@ -19,7 +19,7 @@ const APISIX_NAME: Remedy = {
   commands: ['openssl s_client -connect {target} </dev/null 2>/dev/null | openssl x509 -noout -ext subjectAltName'],
 };
 
-/** Names that clients look for in etcd's certificate, in words that only they use. */
+/** Name mismatches in the wording of specific clients. */
 function detectNamesOfClients({ door, lines, program }: Evidence): Observation | [] {
   const found = door === 'lines' ? lines.filter(({ raw }) => REFUSED_NAME.test(raw)) : [];
   const name = found.flatMap(({ raw }) => Object.values(REFUSED_NAME.exec(raw)?.groups ?? {})).find(Boolean);

@@ -20,7 +20,7 @@ const METRICS_PORT: Pattern = {
   commands: ['etcdctl --endpoints=https://127.0.0.1:2379 endpoint health'],
 };
 
-/** By port: whether each line of etcd's log, ss or netstat that has it open has it open for the host itself alone. */
+/** For each port in etcd's log, ss or netstat: whether it is open on loopback only. */
 const listListeningPorts = judgeOnce((lines) => {
   const ports = new Map<string, boolean>();
   for (const { raw } of lines) {
@@ -51,7 +51,7 @@ const FAILS =
 /** The port was reached, or the container did not start. */
 const IS_OTHER =
   /x509|\btls: |certificate|etcdserver: |Error response from daemon|already (?:allocated|in use)|: 1\d\d: |\b40\d\b|not found/i;
-/** Nothing but the missing connection makes these. */
+/** Errors that only a failed connection produces. */
 const IS_CONNECTION =
   /refused|reset|unreachable|not reachable|unavailable|timed? ?out|deadline exceeded|Empty reply|cannot sync|connection failed/i;
 
@@ -62,7 +62,7 @@ function findPublished(lines: readonly LogLine[]): readonly LogLine[] | undefine
   return rows.some(({ raw }) => COMPOSE_IMAGE.test(raw)) && rows.length > 1 ? rows : undefined;
 }
 
-/** By default etcd listens on 127.0.0.1, which in a container is the container alone. So every client outside fails, in any words. */
+/** By default etcd listens on 127.0.0.1, so no client outside its container can connect. */
 const detectContainerLoopback: Check = inPastedText(({ lines }) => {
   const published = findPublished(lines);
   if (published === undefined || lines.some(({ raw, level }) => level === 'fatal' || IS_OPEN.test(raw))) return [];
@@ -160,7 +160,7 @@ export const listensElsewhere: Cause = {
       summary: t`REMOTE listens on 127.0.0.1 only, so other hosts are refused.`,
       when: (line, _match, lines) => line.port !== 'peer' && listensLocally(line, lines),
     },
-    // The text shows how the member listens that dials, and all have been started alike.
+    // The text shows the listen URLs of the dialing member. The others were probably started the same way.
     {
       match: /connection refused/,
       on: 'text',

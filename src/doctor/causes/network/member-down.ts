@@ -26,7 +26,7 @@ import {
   type RemedyStep,
 } from '../types.ts';
 
-/** The whole host was looked at, and no process, service or container is this member. */
+/** The host was fully inspected, and has no process, service or container for this member. */
 const isMissing = ({ facts, settings, process, container }: MemberEvidence): boolean =>
   facts !== undefined &&
   facts.privilege !== 'none' &&
@@ -132,7 +132,7 @@ const detectLostMajority: Check = ({ lines }) => {
 
 const NO_LEADER = /request timed out|no leader|is starting a new election/;
 
-/** Nothing listens where a peer should, and the member that says so has no leader. */
+/** A peer refuses connections, and the member that logs it has no leader. */
 const detectRefusingPeer: Check = inPastedText(({ lines }) => {
   const refused = lines.filter(
     ({ port, raw, remote }) => port === 'peer' && remote !== undefined && /connection refused/.test(raw),
@@ -196,10 +196,7 @@ const OF_LISTED_HOSTS: readonly Pattern[] = [
   },
 ];
 
-/**
- * kubeadm adds a host to etcd’s member list and takes it out, and asks every member of the list before. An entry that it leaves
- * there is a member that does not run.
- */
+/** kubeadm contacts every listed member before it adds or removes one, so a leftover entry shows as a member that is down. */
 const detectListedHost: Check = ({ lines }) =>
   OF_LISTED_HOSTS.flatMap(({ match, when, instructions, commands }): Observation[] =>
     lines.flatMap((line) => {

@@ -18,7 +18,7 @@ const OF_SERVICE =
 
 /** A certificate check that ends in a failed look-up is about the certificate. */
 const ofCertificate = ({ raw }: LogLine): boolean => /does not match any of DNSNames/.test(raw);
-/** The host itself could not ask: the last error is the reason. */
+/** A system error kept the host from sending the query. */
 const isOwnFault = (line: LogLine): boolean => ofCertificate(line) || namesSystemError(line.raw);
 
 const isAboutCoreDns = judgeOnce(
@@ -41,7 +41,7 @@ const UNKNOWN_SERVICE: Pattern = {
   commands: ['kubectl get service -A | grep -i etcd', 'kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide'],
 };
 
-/** Dialled names that some host cannot resolve. */
+/** Dialed names that some host cannot resolve. */
 function detectFailedNames(evidence: Evidence): Observation[] {
   const { dials, lookups, members } = evidence;
   const dialled = dials.flatMap(({ from, url, stage, code = '', said }) => {
@@ -71,7 +71,7 @@ function detectFailedNames(evidence: Evidence): Observation[] {
     });
 }
 
-/** A name without a dot, as containers have it. */
+/** A name without a dot, as is usual for containers. */
 const NOT_FOUND =
   /\b(?:lookup |resolve (?:host(?:name)? )?['"]?|resolve host: |lookup address )(?!localhost\b)(?<name>[a-z][\w-]{0,62})(?=['":, ]|$)(?![.\w]*\.\w).{0,80}(?:no such host|server misbehaving|not known|not found|temporary failure|$)/i;
 const IS_DEFAULT = /\b(?:docker|podman) run\b|(?<![\d.])172\.17\.0\.\d/;
@@ -159,7 +159,7 @@ export const nameUnknown: Cause = {
         /lookup (?<name>(?!_)[\w.-]{1,253})(?: on \S{1,60}?)?: (?:read udp|dial udp|server misbehaving|i\/o timeout|cannot unmarshal DNS|no answer from|lame referral|device or resource busy|context deadline|[^"]{0,80}connection refused)|(?:Temporary failure in name resolution|SERVFAIL|EAI_AGAIN)/,
       certainty: 'proved',
       summary: t`The DNS server of HOST does not answer, or fails.`,
-      // CoreDNS gives that answer itself if it does not reach etcd.
+      // CoreDNS itself answers SERVFAIL if it cannot reach etcd.
       when: (line, _match, lines) => !isOwnFault(line) && !(line.raw.includes('SERVFAIL') && isAboutCoreDns(lines)),
     },
     {

@@ -28,7 +28,6 @@ const IS_GONE =
 const namesAsGone = ({ remote }: LogLine, lines: readonly LogLine[]): boolean =>
   remote !== undefined && lines.some(({ raw, isProse }) => isProse && IS_GONE.test(raw) && raw.includes(remote));
 
-/** What programs around etcd say of their connection to it, each with what it means there. */
 const GONE_ENDPOINT: Pattern = {
   match: /no route to host|i\/o timeout|connection refused|EHOSTUNREACH|ETIMEDOUT/,
   blames: 'nobody',
@@ -92,7 +91,7 @@ export const peerUnreachable: Cause = {
     {
       match: /dial tcp(?: (?<target>\S{1,120}?))?: (?:connect: )?(?:i\/o timeout|connection timed out)/,
       on: 'text',
-      // Images and discovery services are elsewhere.
+      // Image registries and discovery services are not members.
       blames: 'other',
       when: ({ raw, program, remote }, _match, lines) =>
         !/:53: |\bpull\b|discovery[:.]/.test(raw) && (program === 'etcd' || !listAnswering(lines).has(remote)),
@@ -107,7 +106,7 @@ export const peerUnreachable: Cause = {
     {
       match:
         /Connection timed out(?! after)(?<!Failed to start \S{1,100}: Connection timed out)|\bConnectTimeout(?:Error)?\b|Failed to connect to .{1,80} after \d+ ms: Timeout|ETIMEDOUT|connectex: A connection attempt failed/i,
-      // A client that is gone is its own affair.
+      // A client that disappears is not a fault of the cluster.
       blames: 'other',
       when: ({ side, port }) => side !== 'acceptor' || port === 'peer',
     },

@@ -3,7 +3,7 @@ import { NO_ANSWER_CODE, REFUSED_CODE } from '../../checks/dials.ts';
 import type { DialEvidence } from '../../evidence.ts';
 import { isIpAddress } from '../../queries.ts';
 
-/** SRV records begin with "_", and are no hosts. */
+/** Excludes SRV records, which begin with "_". */
 export const FAILED_LOOKUP =
   /lookup (?<name>[^_\s:"][^\s:"]{0,252})(?: on \S{1,60}?)?: (?:no such host|NXDOMAIN|no DNS servers)/;
 
@@ -15,7 +15,7 @@ export const isMistyped = ({ groups }: RegExpExecArray): boolean => isMistypedAd
 export const isUnconnected = ({ stage, code = '' }: DialEvidence): boolean =>
   stage === 'dns' || (stage === 'tcp' && (REFUSED_CODE.test(code) || NO_ANSWER_CODE.test(code)));
 
-/** What a proxy answers in the place of etcd, or a client that was sent to one. */
+/** Errors from a proxy, or from a client that was sent to one. */
 export const PROXY_ERROR = anyCaseOf([
   'proxyconnect tcp',
   'Proxy Authentication Required',

@@ -19,7 +19,7 @@ const asRoutine = (patterns: readonly Pattern[]): Pattern[] =>
     when: (line, match, lines) => !isFailedCall(line) && pattern.when?.(line, match, lines) !== false,
   }));
 
-/** In a saved cluster that works, refusing a revoked certificate is what its owner asked for. */
+/** In a healthy saved cluster, rejecting a revoked certificate is intended. */
 const describeRevokedVisits: Check = (evidence) =>
   evidence.door === 'profile' && isAllWell(evidence)
     ? matchFirst(
@@ -158,7 +158,7 @@ export const routineWarnings: Cause = {
       when: ({ level, raw }) => level !== 'fatal' && !/CipherSuites|certificate|x509/.test(raw),
     },
     { match: /^context canceled$/, on: 'error' },
-    // etcd 3.0 to 3.2 tells so of its own gateway at each start.
+    // etcd 3.0 to 3.2 log this about their own gateway at each start.
     { match: /client transport was broken/, program: ['etcd'], when: ({ program }) => program === 'etcd' },
     {
       match: /exec: \\*"(curl|wget|nc|env|bash|sh)\\*": executable file not found/,
@@ -186,7 +186,7 @@ export const routineWarnings: Cause = {
       summary: t`HOST was asked to stop, and did so in order. If no user did that, its service manager or the kubelet did: their logs have the reason.`,
       when: ifText(isOrderlyStop),
     },
-    // What systemd could not do and says it goes on without, as in a container.
+    // Errors that systemd says it ignores, as in a container.
     { match: /, ignoring(?::|\.?$)/i, program: ['systemd'], when: ({ program }) => program === 'systemd' },
   ]),
   checks: [describeRevokedVisits],

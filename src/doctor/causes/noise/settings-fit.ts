@@ -5,7 +5,6 @@ import type { MemberEvidence } from '../../evidence.ts';
 import { formatTime, getSettingValue, hasKnownSettings } from '../../queries.ts';
 import type { Cause, Check } from '../types.ts';
 
-/** What pasted settings say. */
 const describeSettings: Check = ({ door, members }) => {
   const describe = (member: MemberEvidence): string => {
     const get = (flag: string): string => getSettingValue(member, flag) || t`(not shown)`;

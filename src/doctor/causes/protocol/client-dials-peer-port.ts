@@ -7,10 +7,10 @@ import type { Cause, Check } from '../types.ts';
 
 const DIAL_CLIENT_PORT = t`Dial port 2379 (what --listen-client-urls says), with https.`;
 
-/** Clients that ask the cluster for its members (Patroni, etcdctl 2) then dial that port, now and then only. */
+/** Clients that fetch the member list (Patroni, etcdctl 2) then dial that port intermittently. */
 const detectAdvertisedPeerPort: Check = (evidence) =>
   getMemberList(evidence).flatMap(({ name, clientUrls, peerUrls }) => {
-    // With the clients’ port it is the peer URL that is wrong.
+    // If that is the client port, the peer URL is wrong instead.
     const url = clientUrls.find((each) => peerUrls.includes(each) && !/:(?:2379|4001)$/.test(each));
     if (url === undefined) return [];
     return {
@@ -64,7 +64,7 @@ export const clientDialsPeerPort: Cause = {
   ],
   checks: [checkDials, detectAdvertisedPeerPort],
   blocksRequests: true,
-  // Whatever such a client says, the port answers as it does to members.
+  // On the peer port, a wrong scheme is only a consequence.
   leadsTo: ['http-to-tls-port'],
   instructions: DIAL_CLIENT_PORT,
   commands: ['etcdctl --endpoints=https://ADDRESS:2379 endpoint health'],

@@ -5,11 +5,11 @@ import { ifText, judgeOnce } from '../../log/whole-text.ts';
 import type { Cause } from '../types.ts';
 import { isCutOffByPeer, isPeerLine, NOT_TLS } from './shared.ts';
 
-/** What both ends print of plain HTTP on a port with TLS. */
+/** Errors of both ends for plain HTTP on a TLS port. */
 const PLAIN_TO_TLS =
   /Client sent an HTTP request to an HTTPS server|malformed HTTP response "?\\*x15\\*x03|Received HTTP\/0\.9 when not allowed|http2: frame too large(?!.{0,40}HTTP\/1)|net\/http: HTTP\/1\.x transport connection broken: malformed HTTP|Hex dump for first \d bytes: 1503|http2 error: .{0,40}frame with invalid size|GoAway\(b"", FRAME_SIZE_ERROR/i;
 
-/** A client for HTTP/2 says so of any answer in HTTP/1, which the peer port gives with TLS, too. */
+/** An HTTP/2 client reports this for any HTTP/1 answer, which the peer port also gives over TLS. */
 const FRAMES = /frame too large|error reading server preface/;
 const dialsPeerPort = judgeOnce((lines) => lines.some(({ raw }) => /\bendpoints?\b.{0,40}https:\S*:2380\b/.test(raw)));
 

@@ -7,7 +7,6 @@ import { getTlsRange } from './shared.ts';
 /** RFC 8446, 6.2. */
 const ALERT = { handshakeFailure: 40, protocolVersion: 70 } as const;
 
-/** TLS versions and cipher suites that two ends have in common. */
 const detectMembersWithoutCommonTls = forEachMember((member, { members }) =>
   members.filter(hasKnownSettings).flatMap((other) => {
     const [{ min, from }, { max, to }] = [getTlsRange(member), getTlsRange(other)];

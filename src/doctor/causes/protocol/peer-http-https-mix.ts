@@ -5,7 +5,7 @@ import { UPDATE_MEMBER } from '../remedies.ts';
 import { type Cause, onlyIf } from '../types.ts';
 import { checkPeerUrls, isCutOffByPeer, isPeerLine, listOutside, NOT_TLS } from './shared.ts';
 
-/** Compares the schemes of the dialled peer URLs with those of the listeners. */
+/** Compares the schemes of the dialed peer URLs with those of the listeners. */
 const detectMixedPeerSchemes = checkPeerUrls(
   (urls, to) => {
     const schemes = unique(listOutside(to, 'listen-peer-urls').map(({ scheme }) => scheme));

@@ -9,7 +9,7 @@ import { ifText } from '../../log/whole-text.ts';
 import { PROXY_ERROR } from '../network/shared.ts';
 import type { Cause, Check, Observation, Pattern } from '../types.ts';
 
-/** The sentence of Envoy, which a service mesh puts before each pod. */
+/** The message of Envoy, the sidecar proxy of a service mesh. */
 const IN_MESH: Pattern = {
   match: /upstream connect error or disconnect\/reset before headers/,
   blames: 'nobody',
@@ -23,17 +23,17 @@ const IN_MESH: Pattern = {
   commands: ['kubectl get pods -o wide', 'kubectl get namespace --show-labels'],
 };
 
-/** In words, or by the name that clients dial. */
+/** Mentioned in prose, or in the dialed host name. */
 const BALANCER =
   /\b(?:behind|through|in front of)\b.{0,40}\b(?:ELB|ALB|NLB|load ?balancer|haproxy|nginx|envoy|ingress)\b|(?:servers?|endpoints?|address|hosts?)["']?[=: ]+\S{0,80}(?:load-?balancer|\belb\b|\blb\b|haproxy|ingress)/i;
 /** Connected, and cut off while speaking HTTP/2. */
 const CUT_OFF =
   /transport is closing|code = (?:13|Internal)\b|RST_STREAM|GOAWAY|server preface|connection closed before|http2: /i;
 
-/** One that reads the requests has a certificate of its own, and etcd never sees that of the client. */
+/** A layer 7 balancer presents its own certificate and hides the client's from etcd. */
 const ENDS_TLS =
   /\b(?:AWS )?ALB\b|application (?:load ?balancer|gateway)|\bACM certificate|(?:TLS|SSL)[- ](?:termination|offload\w*)|terminat\w+ (?:the )?(?:TLS|SSL|https)|\bssl_certificate\s+\/|\bbind\b.*\bssl crt\b|kind: Ingress$/i;
-/** It may also be etcd's client itself, with a certificate of its own: then its errors are a client's. */
+/** The proxy may also be etcd's client, with its own certificate. Its errors are then a client's. */
 const READS_REQUESTS = /\bproxy_pass\s+https?:|\bgrpc_pass\b|^mode http\b/;
 const FORWARDS = /^mode tcp\b|^stream\s*\{|ssl[-_]?passthrough|IngressRouteTCP|\bNLB\b|\blayer 4\b/i;
 /** The proxy's own error about its connection to etcd. */
@@ -42,11 +42,11 @@ const FAILS =
   /deadline exceeded|bad certificate|certificate required|didn't provide a certificate|handshake|unhealthy|code = Unavailable|UNAVAILABLE/;
 const IDLE = /\btimeout (?:client|server|tunnel)\b|proxy_timeout|idle[ _-]?timeout|every \d+ ?(?:s|sec\w*|min\w*)\b/i;
 
-/** A user notices that nothing comes any more, and no program says why. */
+/** The user reports that updates stop, without an error. */
 const FALLS_SILENT =
   /\b(?:watch\w*|events?|updates?|streams?)\b.{0,60}\b(?:stop\w*|no longer|silent\w*|hang\w*|lost|miss\w*)\b/i;
 
-/** The balancer forwards TCP as it should, and closes what is quiet for too long: a watch without events. */
+/** A TCP balancer that closes idle connections, such as a watch without events. */
 const ofIdleWatches = (named: LogLine, cut: readonly LogLine[]): Observation => ({
   title: t`The load balancer in front of etcd closes connections that are quiet for a while, such as watches`,
   text: [quoteLine(named), ...cut.slice(0, 2).map(quoteLine)],
@@ -134,7 +134,7 @@ export const proxyWithoutHttp2: Cause = {
     {
       match:
         /\b(?:Zscaler|Netskope|BlueCoat|Blue Coat|Palo Alto|FortiGate|Fortinet|Sophos|Cisco Umbrella|Kaspersky|Avast|ESET|Check Point|WatchGuard|mitmproxy|Squid)\b|Kubernetes Ingress Controller Fake Certificate|TRAEFIK DEFAULT CERT|tls: downgrade attempt detected/,
-      // The proxy's own refusal is the cause of its own.
+      // A refusal by the proxy is `proxy-in-environment`.
       blames: 'nobody',
       when: ({ raw }) => !PROXY_ERROR.test(raw),
     },

@@ -69,7 +69,7 @@ export const checkPeerUrls = (
 
 export const TLS_VERSIONS = ['TLS1.2', 'TLS1.3'];
 
-/** The oldest and the newest version that a member supports, as places in VERSIONS. */
+/** The oldest and newest version that a member supports, as indexes into TLS_VERSIONS. */
 export function getTlsRange(member: MemberEvidence): { min: string; max: string; from: number; to: number } {
   const [min, max] = [getSettingValue(member, 'tls-min-version'), getSettingValue(member, 'tls-max-version')];
   const rank = (version: string, otherwise: number) =>

@@ -39,7 +39,7 @@ export const configFileHidesFlags: Cause = {
   family: 'setting',
   title: t`With a configuration file all flags and variables are ignored`,
   explanation: t`As soon as --config-file (or ETCD_CONFIG_FILE) is given, etcd reads that file and nothing else. Flags and variables beside it have no effect, without an error.`,
-  // etcd prints at every start with a configuration file that it ignores the rest: that alone is no fault.
+  // etcd prints at every start with a configuration file that it ignores the rest: that alone is not a fault.
   checks: [detectHiddenFlags, detectOverriddenFlags],
   leadsTo: ['key-pair-incomplete', 'cluster-id-mismatch', 'tls-to-http-port', 'client-without-certificate'],
   instructions: t`Move all settings into the file, or remove the file.`,

@@ -8,7 +8,7 @@ import { checkUnknownSettings, isYaml } from '../../checks/settings.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
-/** Kubernetes and OpenShift read their own files with the same words. */
+/** Kubernetes and OpenShift report errors in their own files with the same wording. */
 const OF_KUBERNETES = /in object \*?\w+\./;
 
 /** How a value is written in YAML, by the type that Go names. 3.3 made --auto-compaction-retention a text, 3.4 --log-outputs a list. */
@@ -50,7 +50,7 @@ const detectMisplacedKey: Check = ({ members, lines }) =>
     const effects = lines.filter(({ raw }) => EFFECT.test(raw));
     return {
       title: t`etcd ignores keys in its configuration file, because they have the names of flags`,
-      // The keys themselves are evidence of the rule for unknown ones.
+      // detectUnknownKey already quotes the keys.
       text: effects.map(quoteLine),
       certainty: effects.some(({ isOwn }) => isOwn) ? 'proved' : 'likely',
       hosts: [name],

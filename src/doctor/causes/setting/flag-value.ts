@@ -15,7 +15,7 @@ import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
 const CIPHER_SUITES = t`etcd on HOST does not accept --cipher-suites or the TLS versions: it takes Go’s names of suites of TLS 1.2, one of them with AES_128_GCM_SHA256, and none with TLS 1.3 alone.`;
 
-/** A file that is missing or closed is a cause of its own, and the setting that names it is right. */
+/** A missing or unreadable file is a separate cause; the setting that names it is correct. */
 const hasNoFileError = ({ raw }: LogLine): boolean =>
   !namesSystemError(raw) && !/no such file|cannot find the/i.test(raw);
 
@@ -122,7 +122,7 @@ const detectMissingAdvertiseUrls = checkSettings((member) => {
 
 const MOST_ELECTION_MS = 50_000;
 
-/** Undefined if one of them is no number. */
+/** Undefined if one of them is not a number. */
 function findTiming(member: MemberEvidence) {
   const heartbeat = findSetting(member, 'heartbeat-interval');
   const election = findSetting(member, 'election-timeout');

@@ -73,7 +73,6 @@ const DEFAULTS: Readonly<Record<string, RegExp>> = {
 };
 
 const isLocalUrl = (url: string): boolean => isLoopback(parseUrl(url)?.host ?? '');
-/** Whether the value is another one than etcd’s default. */
 const isOwnValue = ({ flag, value }: EffectiveSetting): boolean =>
   value !== '' && (flag.endsWith('-urls') ? !value.split(',').some(isLocalUrl) : value !== 'default');
 

@@ -17,7 +17,7 @@ import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 const ENDED =
   /exited with code [1-9]|Exited \([1-9]|exit(?:ed)?(?: with)? (?:status|code)[ :=]*[1-9]|code=exited, status=[1-9]|CrashLoopBackOff|Restarting \([1-9]|Back-off restarting/;
 
-/** A flag in pasted settings that the release in the same text does not have, where etcd ends at its start. */
+/** A flag in pasted settings that the etcd release in the same text does not support. */
 const detectFlagOfOtherRelease: Check = inPastedText((evidence) => {
   const { lines, members } = evidence;
   const release = findRunningRelease(evidence);
@@ -53,7 +53,7 @@ const OF_OLD: Readonly<Record<string, string>> = {
   'peers-file': 'initial-cluster',
 };
 
-/** Where a flag went that has no successor of its own. */
+/** Advice for removed flags without a direct successor. */
 const INSTEAD: Readonly<Record<string, string>> = {
   'enable-v2': t`The old API (v2) is gone: leave the flag out once no client uses it any more.`,
   proxy: t`Start "etcd gateway" or "etcd grpc-proxy" in its place.`,
@@ -83,7 +83,7 @@ function explainFlag(flag: string, release: string | undefined): string | undefi
 const OF_TOOL = /\betcd(?:ctl|utl)\b/;
 const isOfServer = ({ program, raw }: LogLine): boolean => program !== 'etcdctl' && !OF_TOOL.test(raw);
 
-/** The answer of etcdctl does not say whose it is; the command above does. */
+/** The error does not say that it comes from etcdctl; the command above it does. */
 const isGivenToTool = (flag: string, lines: readonly LogLine[]): boolean =>
   lines.some(({ raw }) => OF_TOOL.test(raw) && raw.includes(`-${flag}`));
 

@@ -2,12 +2,12 @@ import { t } from '../../../base/language.ts';
 import { citeLine } from '../../checks/helpers.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
-/** etcd prints the settings that it got. A shell fills in variables, an environment file or a unit of systemd only some. */
+/** etcd logs the settings that it received. A shell expands all variables, an environment file or unit only some. */
 const GOT =
   /recognized and used environment variable|"variable-value"|"args": ?\[|invalid character .{1,6} in host name|invalid URL escape/;
 const UNFILLED = /(?:=|["/@,])(?<variable>\$\{?[A-Za-z_]\w{1,60}\}?|\$\([A-Za-z_]\w{1,60}\)|%[HiImnv](?=[:"/,]|$))/;
 
-/** Whoever hides an address in a log may write a variable in its place. */
+/** Users also replace addresses in logs with variables to hide them. */
 const WORKS =
   /ready to serve|serving (?:insecure )?(?:client|peer)|listening for (?:peers|client)|became leader|published local member/;
 

@@ -27,7 +27,7 @@ const detectPrivilegedPort = forEachUrl(LISTEN_FLAGS, ({ parts, member: { notRun
 });
 
 const LACKING = /listen tcp[46]? (?<address>\S{1,100}?): bind: cannot assign requested address/;
-/** Later in the same log etcd has it. */
+/** Whether etcd listens on the address later in the same log. */
 const hasIt = (address: string, { raw, host }: LogLine, before: LogLine): boolean =>
   host === before.host &&
   raw !== before.raw &&

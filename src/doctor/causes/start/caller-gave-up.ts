@@ -7,10 +7,10 @@ import type { Cause, Check } from '../types.ts';
 
 const GAVE_UP =
   /time(?:d )?-?out waiting for (?:the )?etcd|etcd\b.{0,60}(?:did not (?:start|come up|become ready)|not ready) (?:in time|within)|(?:gave|giving) up waiting for (?:the )?etcd|timed out waiting for .{0,40}\betcd/i;
-/** Its first sign of life, by itself or by what starts it. */
+/** The first sign that etcd is running. */
 const LIVES =
   /\betcd[- ]version\b|\bstarting (?:an )?etcd\b|\betcd\b.{0,30}\b(?:first log|shim create|(?:container )?(?:created|started))|ready to serve client requests|serving (?:insecure )?client (?:traffic|requests)|became (?:leader|follower)/i;
-/** After that it has been started anew. */
+/** A later start is a new attempt. */
 const MAX_LATE_MS = 10 * 60_000;
 const DAY_MS = 86_400_000;
 

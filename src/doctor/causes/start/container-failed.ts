@@ -5,7 +5,6 @@ import { matchFirst } from '../../checks/helpers.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { type Cause, DOWN, type Pattern } from '../types.ts';
 
-/** Of the cause container-failed. */
 const IMAGE_PATTERNS: readonly Pattern[] = [
   {
     match: /iptables: No chain\/target\/match by that name/,

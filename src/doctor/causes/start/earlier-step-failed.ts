@@ -6,7 +6,7 @@ import { type Cause, type Check, DOWN } from '../types.ts';
 const RECAP_OF_FAILED = /^(?<host>[\w.-]{1,253}) +: ok=\d+ .*\b(?:unreachable=[1-9]|failed=[1-9])/;
 const FAILED = /^(?:fatal|failed): \[(?<host>[\w.-]{1,253})/;
 
-/** The summary has a host that failed, and the text has not its error: that came first. */
+/** Ansible's summary lists a failed host whose error is not in the text, so that error came first. */
 const detectEarlierFailure: Check = ({ lines, printed = [] }) => {
   const find = (pattern: RegExp): string[] => lines.flatMap(({ raw }) => pattern.exec(raw)?.groups?.host ?? []);
   const started = listFacts(printed, 'failedStarts').flatMap(({ fact }) => fact.map(({ host }) => host));

@@ -6,7 +6,7 @@ import type { Evidence, LogLine } from '../../evidence.ts';
 import { memoize } from '../../queries.ts';
 import { type Cause, type Check, DOWN, type Observation } from '../types.ts';
 
-/** By its manager, or because nothing listens at its port. */
+/** According to its service manager, or because nothing listens on its port. */
 const STOPPED = anyCaseOf([
   /Main process exited|Failed with result|Scheduled restart job|Start request repeated/,
   /exited with code [1-9]|\bexit status [1-9]|code=exited, status=[1-9]|respawning in/,
@@ -23,7 +23,7 @@ const MAX_LINES = 3;
 const isStarter = ({ program, raw }: LogLine): boolean =>
   program === 'container' || /\b(?:k3s|rke2|k0s)(?:-server|controller)?\[\d+\]: /.test(raw);
 
-/** etcd's own fatal lines have causes, or look like damaged data. */
+/** etcd's own fatal lines are left to specific causes and symptoms. */
 const isEnd = (line: LogLine): boolean =>
   line.isProse !== true &&
   (STOPPED.test(line.raw) || (isStarter(line) && line.level === (line.program === 'container' ? 'error' : 'fatal')));
@@ -54,7 +54,7 @@ const listStopped = memoize((evidence: Evidence): ReadonlySet<string | undefined
 const formatReason = ({ message, error }: LogLine): string =>
   message.includes(error) ? message : `${message}: ${error}`;
 
-/** The reason why a program ended is in its last lines, whoever wrote it: etcd, a script or a container’s start. */
+/** A program's last lines give the reason for its exit, whether they come from etcd, a script or a container's entry point. */
 const detectLastWords: Check = (evidence) => {
   const stopped = listStopped(evidence);
   const logs = [...groupBy(evidence.lines.filter(isReason), ({ host }) => host)];

@@ -6,7 +6,7 @@ import { listNamedReleases, WORKS } from '../../checks/releases.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import { type Cause, type Check, DOWN, type Remedy } from '../types.ts';
 
-/** Errors of the program itself, whatever it was asked to do. One about an index may come from damaged data. */
+/** Crashes that are bugs regardless of the input. An index error may come from damaged data. */
 const OWN_CRASH =
   /panic: (?:runtime error: (?:invalid memory address|slice bounds|integer divide)|send on closed channel|close of closed channel|interface conversion|sync: )|unaligned 64-bit|fatal error: (?:concurrent map|all goroutines are asleep)/;
 const READS_DATA = /\bbbolt?\.|\bbolt\.|\bwal\.|\bsnap\.|\.restore\b|mvccpb|\bUnmarshal\b/;
@@ -33,7 +33,7 @@ const ANY_RELEASE: Remedy = {
   commands: ['etcd --version', ({ log }) => log(200)],
 };
 
-/** A crash that no fault of the table explains: the newest release of the same minor version has all later corrections. */
+/** For an unknown crash, the newest patch release has all later fixes. */
 const detectOwnCrash: Check = (evidence) => {
   const lines = evidence.lines.filter(({ raw }) => CRASH.test(raw));
   const crash = lines.find(({ raw }) => OWN_CRASH.test(raw));

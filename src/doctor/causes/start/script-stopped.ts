@@ -5,13 +5,13 @@ import { getNamedGroups, quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
 import { type Cause, type Check, DOWN, type Pattern } from '../types.ts';
 
-/** Behind the word of a program even a sentence is a message. */
+/** After a prefix such as "error", even a full sentence is a program's message. */
 const IS_MESSAGE = /^\W*(?:error|fatal|failed|failure|warning|docker|make)\b/i;
 const IS_TYPED = /^(?:\S+@\S+[^$#]*[$#]|[$#%>]) /;
 /** The file in which the script keeps the output of etcd. */
 const LOG_FILE = /(?<![\w.])(?<file>\/[\w./-]{1,200}\.(?:log|err|out))\b/;
 
-/** etcd's own messages have causes. */
+/** etcd's own messages are left to specific causes. */
 const isMessage = ({ raw, isProse, isSetting, isOwn }: LogLine): boolean =>
   isOwn !== true && isSetting !== true && (isProse !== true || IS_MESSAGE.test(raw)) && !IS_TYPED.test(raw);
 
@@ -225,7 +225,7 @@ const NO_ANSWER: readonly Pattern[] = [
 
 const SCRIPT_PATTERNS: readonly Pattern[] = [...WAITING, ...MANAGERS, ...SHELL, ...MISSING, ...NO_ANSWER];
 
-/** What a script, an installer or a service manager says in a plain sentence, where neither etcd nor a client says more. */
+/** A plain sentence from a script, installer or service manager. The first matching pattern counts. */
 const detectPlainReason: Check = inPastedText(({ lines, manager }) => {
   if (!lines.some(({ raw }) => /etcd/i.test(raw))) return [];
   const messages = lines.filter(isMessage);

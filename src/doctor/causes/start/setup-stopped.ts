@@ -12,8 +12,8 @@ import { KUBEADM_PATTERNS, type SetupPattern } from './setup-stopped/kubeadm.ts'
 const MESSAGES: readonly SetupPattern[] = [...KUBEADM_PATTERNS, ...DISTRIBUTION_PATTERNS];
 
 /**
- * What the programs say that set up etcd: kubeadm, the kubelet, K3s, Talos, kOps, Ansible. They check and wait for things of their
- * own, so such a message is no fault of etcd. The member list shows faults that a message about waiting does not.
+ * Messages of kubeadm, the kubelet, K3s, Talos, kOps and Ansible about their own preconditions. Vague ones yield to an
+ * error from etcd or a member list.
  */
 const detectToolMessage: Check = ({ lines, printed = [] }) => {
   const hasReason =
@@ -51,7 +51,7 @@ const REFUSED = /remote error: tls: (?:bad certificate|unknown certificate)/;
 const WAS_USED =
   /\b(?:was|were|been|used) (?:\w+ ){0,3}?(?:in|for|part of|by) (?:an?(?:other)?|the) (?:\w+ ){0,2}?cluster\b|\b(?:old|previous|former|deleted|earlier) (?:rancher |rke |custom )?(?:cluster|installation)\b|\b(?:re-?install|deleted)\w* (?:\w+ ){0,2}?(?:rancher|cluster)\b/i;
 
-/** Rancher and RKE say only that etcd is not healthy. etcd’s log beside it, or the user, tells of an earlier cluster. */
+/** Rancher and RKE only say that etcd is unhealthy. etcd's log or the user has to indicate an earlier cluster. */
 const detectRancherLeftovers: Check = ({ lines }) => {
   const failed = lines.filter(({ raw }) => NOT_HEALTHY.test(raw));
   const refused = lines.filter(({ raw }) => REFUSED.test(raw));
@@ -74,7 +74,7 @@ const RECAP = /^(?<host>[\w.-]{1,253}) +: ok=\d+ /;
 /** systemd’s answer, with or without the task around it. */
 const NO_REASON_OF_TASK =
   /Unable to (?:re)?start service \S*etcd|Job for \S*etcd\S* failed|systemctl \S*[^"]{0,80}etcd|^FAILED - RETRYING|requested service \S*etcd|connection refused|context deadline exceeded/;
-/** What a client says of a member that does not run yet is none. */
+/** A client's error about a member that has not started is not a reason. */
 const REASON = /x509|tls: |etcdserver: (?!request timed out|no leader)|no such host/;
 
 /** Ansible prints systemd’s answer to the start. The reason is in etcd’s log on that host. */

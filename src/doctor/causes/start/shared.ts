@@ -1,8 +1,8 @@
-/** systemd's words for a member that waits for a quorum. */
+/** systemd's messages for a member that waits for a quorum. */
 export const START_TIMEOUT =
   /start operation timed out|Job for etcd\S{0,20} failed because a timeout|Failed to start etcd\S{0,20}: Connection timed out|Start(?:ing)? .{0,60}etcd.{0,60}timed out|code=killed.{0,40}timeout|Failed with result 'timeout'/i;
 
-/** Up to 3.4, which quotes the architecture, only an etcd that starts says so. */
+/** Up to 3.4, which quotes the architecture, etcd logs this only if it starts. */
 export const ARCH_IS_SET =
   /running etcd on unsupported architecture (?<quoted>"\w+" )?since ETCD_UNSUPPORTED_ARCH is set/;
 

@@ -35,7 +35,7 @@ const getContext = (member: MemberEvidence, flag: string): Context => {
   return { scheme: isTls ? 'https' : 'http', port: isPeer ? 2380 : 2379 };
 };
 
-/** Undefined if it cannot be told what was meant. */
+/** Undefined if the intended URL cannot be guessed. */
 function correctUrl(given: string, { scheme, port }: Context): string | undefined {
   const { own, host, ownPort } =
     /^(?:(?<own>https?):?\/{1,3})?(?<host>\[[\da-f:.]+\]|[\w.-]+)(?::(?<ownPort>\d{1,5}))?(?:\/.*)?$/i.exec(
@@ -114,7 +114,7 @@ function detectWrongUrl({ door, lines, members }: Evidence): Observation[] {
   );
 }
 
-/** - ETCD_NAME="a": YAML takes only marks around the whole entry away. */
+/** In `- ETCD_NAME="a"`, YAML keeps the quotes: it removes only those around the whole entry. */
 const QUOTED = /^-\s+(?<setting>[A-Z][A-Z0-9_]*)=["'].*["']$/;
 const IN_FILE = /^(?<setting>ETCD_[A-Z0-9_]+)=["'].*["']$/;
 const USES_FILE = /\s--env-file\b|^env_file:/;

@@ -112,7 +112,7 @@ function explain(
   return { title: t`The system does not let etcd’s program run ("permission denied")`, text: [], ...LOOK };
 }
 
-/** The kernel refuses to run etcd's program although it is there. What the text shows of files, mounts and the system decides why. */
+/** The executable exists, but the kernel refuses to run it. Pasted listings, mounts and the distribution decide why. */
 const detectRefusedProgram: Check = (evidence) => {
   const refused = evidence.door === 'lines' ? findRefused(evidence.lines) : [];
   const [first] = refused;
@@ -133,7 +133,6 @@ const RESULT = anyOf([/status=203\/EXEC/, 'Failed at step EXEC', /Failed with re
 
 const OF_CONTAINER = /\b(?:docker|podman|container)\b|\bstandard_init_linux|\bimage\b/i;
 
-/** Of the cause wrong-binary. */
 const PROGRAM_PATTERNS: readonly Pattern[] = [
   {
     match:

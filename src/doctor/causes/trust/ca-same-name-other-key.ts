@@ -49,7 +49,7 @@ export const caSameNameOtherKey: Cause = {
       blames: 'nobody',
       when: ({ error }) => !/candidate authority certificate "[^"]*"\)?$/.test(error),
     },
-    // A signature of the handshake is by the certificate's own key: "key-mismatch" has that.
+    // Excludes the handshake signature, which is `key-mismatch`.
     {
       match:
         /x509: (?:ECDSA|Ed25519) verification failure|(?<!invalid signature by the \w+ certificate: )crypto\/rsa: ?(?:verification error|\.\.|…)/,

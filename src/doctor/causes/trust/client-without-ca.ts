@@ -7,7 +7,7 @@ import { ifText } from '../../log/whole-text.ts';
 import { CLIENT } from '../../queries.ts';
 import type { Cause, Check, Pattern } from '../types.ts';
 
-/** In a small image. The discovery service and others have certificates of public CAs. */
+/** Minimal images lack the public CAs that the discovery service needs. */
 const NO_SYSTEM_CAS: Pattern = {
   match: /https:\/\/discovery\..{0,400}(?:failed to load system roots|unknown authority)/,
   blames: 'nobody',

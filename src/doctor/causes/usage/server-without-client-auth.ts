@@ -42,7 +42,6 @@ const detectRefusedGateway = forEachMember((member, evidence) => {
   };
 });
 
-/** Certificates in a pasted text, compared with each other and with the connections that it reports. */
 const detectServerUsageAlone: Check = (evidence) =>
   isShownAlone(evidence)
     ? listLeaves(evidence).flatMap((leaf) =>

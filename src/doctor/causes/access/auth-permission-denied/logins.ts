@@ -10,11 +10,11 @@ import { ifText, judgeOnce } from '../../../log/whole-text.ts';
 import type { Check, Pattern, Remedy } from '../../types.ts';
 import { OWN_LOGIN } from '../shared.ts';
 
-/** First releases that ask for a login also where the cluster itself is concerned: CVE-2026-33413. */
+/** The first releases that require a login for cluster-level requests (CVE-2026-33413). */
 const SINCE: Readonly<Record<string, string>> = { '3.4': '3.4.42', '3.5': '3.5.28', '3.6': '3.6.9' };
 const VERSION = /\betcd\b[^\d\n]{0,24}(?<version>3\.\d{1,2}\.\d{1,3})\b/i;
 
-/** Before, each client got an answer to these: the list of members, renewal of a lease, alarms. */
+/** Requests that needed no login before: member list, lease renewal, alarms. */
 const WAS_FREE =
   /list of machines|\bmember[ _/]?list\b|\blist members|keep-?_?alive|refresh_lease|\balarm list\b|etcdctl .*--cluster\b/i;
 const WITH_USER = /--user[= ]|ETCDCTL_USER/;
@@ -46,9 +46,9 @@ const OF_CLIENT: Remedy = {
   commands: ['etcdctl --user NAME member list', 'etcd --version'],
 };
 
-/** Requests that etcd answers and refuses, judged by what was asked and by the release. */
+/** Requests that a newer release refuses without a login. */
 export const detectFormerlyFreeRequest: Check = inPastedText(({ lines }) => {
-  // A user that was given and does not arrive is a fault of the client.
+  // If a user was given but etcd received none, the client is at fault.
   if (isSecured(lines) === false || lines.some(({ raw }) => WITH_USER.test(raw))) return [];
   const asked = lines.find(({ raw }) => WAS_FREE.test(raw));
   const isAbout = (line: LogLine): boolean => WAS_FREE.test(line.raw) || /\betcdctl\b/.test(asked?.raw ?? '');
@@ -66,7 +66,7 @@ export const detectFormerlyFreeRequest: Check = inPastedText(({ lines }) => {
   };
 });
 
-/** Of "role get": a range is in brackets, and a single key stands alone. */
+/** In the output of "role get", a range is in brackets and a single key is not. */
 const SINGLE_KEY = /^(?<key>[^\s[\]:]+)$/;
 const ASKED =
   /\betcdctl\b(?!.* (?:role|user) get ).*\s(?:get|put|del|watch)\s+(?:--\S+\s+)*["']?(?<key>[^\s"'-][^\s"']*)/;
@@ -76,7 +76,7 @@ const WITH_PREFIX: Remedy = {
   commands: ['etcdctl --user root role grant-permission ROLE readwrite --prefix=true {prefix}'],
 };
 
-/** The role names one key, and the client asks for what is below it. */
+/** The role allows one key, but the client requests the keys below it. */
 export const detectSingleKeyRole: Check = inPastedText(({ lines }) => {
   const start = lines.findIndex(({ raw }) => /^KV (?:Read|Write):$/.test(raw));
   const denied = lines.filter(({ raw }) => /permission denied/i.test(raw));
@@ -88,7 +88,7 @@ export const detectSingleKeyRole: Check = inPastedText(({ lines }) => {
     return below === undefined ? [] : { key, below };
   })[0];
   const [key] = granted;
-  // Programs keep their keys below the one that they are given.
+  // Programs use the configured key as a prefix.
   if (pair === undefined && asked.length === 0 && key !== undefined)
     return {
       title: t`The role allows the key {prefix} alone, and no key below it`,
@@ -107,17 +107,17 @@ export const detectSingleKeyRole: Check = inPastedText(({ lines }) => {
   };
 });
 
-/** In the words of etcd, and of APISIX, which asks through the gateway. */
+/** Messages of etcd, and of APISIX, which uses the gateway. */
 const COMMON_NAME_AT_GATEWAY =
   /CommonName of client sending a request against gateway|client-cert-auth"? cannot be used with gRPC-gateway/;
-/** etcd's own side of it, which is harmless if the request has a login. */
+/** etcd's log line for it, which is harmless if the request has a login. */
 const IGNORED = /ignoring common name in gRPC-gateway proxy request/;
 const PREFIX = /^\s*["']?prefix["']?\s*[:=]\s*["']?(?<prefix>\/[\w./-]+)/;
 
 const ISSUE_WITHOUT_COMMON_NAME =
   'openssl req -newkey rsa:2048 -nodes -keyout no-cn.key -subj /O=NAME | openssl x509 -req -CA CA-FILE -CAkey CAKEY -CAcreateserial -days 365 -out no-cn.pem';
 
-/** etcd ignores the common name there, since all requests come from its own client. */
+/** The gateway ignores the common name, because it forwards all requests with its own certificate. */
 export const detectCommonNameAtGateway: Check = ({ lines }) => {
   const isRefused = lines.some(({ raw }) => /user name is empty|insufficient credentials|code:? ?40[13]/i.test(raw));
   const refused = lines.filter(({ raw }) => COMMON_NAME_AT_GATEWAY.test(raw) || (isRefused && IGNORED.test(raw)));
@@ -147,10 +147,9 @@ export const detectCommonNameAtGateway: Check = ({ lines }) => {
   };
 };
 
-/** Logins at etcd that do not count any more, or not for this API. */
 export const usesJwt = (lines: readonly LogLine[]): boolean => lines.some(({ raw }) => /\bjwt\b/i.test(raw));
 
-/** Wrong names and passwords have messages of their own: this client was logged in. */
+/** A wrong user name or password has another message, so this client was logged in. */
 export const ENDED_LOGIN: Pattern = {
   match: /invalid auth token/i,
   blames: 'nobody',
@@ -172,13 +171,12 @@ export const LOGIN_OF_V2: Remedy = {
   commands: ['ETCDCTL_API=2 etcdctl --username root user list', 'ETCDCTL_API=2 etcdctl --username root user add NAME'],
 };
 
-/** In a pod the login is mostly that of the chart’s own probes, which has steps of its own. */
+/** In a pod, the login is usually that of the chart's probes, which has its own remedy. */
 const notInPod: Pattern['when'] = ({ raw }, _match, lines) =>
   !OWN_LOGIN.test(raw) && detectManager(lines)?.kind !== 'pod';
-/** No role for keys allows these. */
+/** Commands that require the root role. */
 const OF_ROOT = /\betcdctl\b.* (?:snapshot save|defrag|move-leader|(?:member|user|role|alarm|auth) [a-z]+)\b/;
 
-/** What etcd says of a login, each with what it means. */
 export const REFUSED_LOGINS: readonly Pattern[] = [
   {
     match: /authentication failed, invalid user ID or password|^auth: incorrect password/,
@@ -223,7 +221,7 @@ export const REFUSED_LOGINS: readonly Pattern[] = [
   },
 ];
 
-/** Each change of users and roles has a number, which the request carries. */
+/** Each change of users or roles increments the auth revision, which requests carry. */
 export const CHANGED_USERS: Pattern = {
   match: /revision of auth store is old|request auth revision is less/,
   on: 'text',

@@ -9,13 +9,12 @@ import { withDefaults } from '../../types.ts';
 
 export const NAME_ENDPOINTS = t`Name the client URLs of the members, --endpoints=https://ADDRESS:2379: without an endpoint the client dials 127.0.0.1:2379.`;
 
-/** Of a client that has no endpoint in the text. */
 const NAMES_ENDPOINT = /https?:\/\/(?!127\.|localhost)[\w.-]+:(?:2379|4001)|\b-(?:node|peers|endpoints?)\b/;
 
-/** The log of a service that is not etcd itself. */
+/** A Compose log line of a service other than etcd. */
 const OF_COMPOSE = /^(?!\S*etcd)[\w.-]+ +\| /;
 
-/** A program beside etcd. The pods of a control plane share the network of their host. */
+/** Excludes control plane pods, which share the host's network. */
 const isInOtherContainer = ({ program, raw }: LogLine, lines: readonly LogLine[]): boolean =>
   program !== 'etcd' &&
   (program !== 'etcdctl' || OF_COMPOSE.test(raw)) &&
@@ -66,7 +65,7 @@ export const ENDPOINT_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, 
     match:
       /etcdclient: no available endpoints|127\.0\.0\.1:4001: .{0,60}connection refused.{0,80}127\.0\.0\.1:2379|127\.0\.0\.1:2379: .{0,60}connection refused.{0,80}127\.0\.0\.1:4001|no endpoints? (?:available|given|specified|provided)|at least one etcd endpoint|invalid (?:etcd )?endpoint|resolver error: produced zero addresses|dns resolver: missing address/i,
     values: { step: NAME_ENDPOINTS },
-    // It got some, and etcd itself publishes none that can be used.
+    // Otherwise the client has endpoints, but etcd publishes none that it can use.
     when: ifText((lines) => !lines.some(({ raw }) => raw.includes('has no published client endpoints'))),
   },
   {

@@ -121,7 +121,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
       step: t`The watch was cut off for longer than etcd keeps old changes. The client has to read the keys again and to watch from the revision of that answer on: in Go the channel ends with CompactRevision set. Restart a client that does not do so by itself.`,
     },
     title: t`The client’s watch has ended: etcd does not keep the changes any more that it asks for`,
-    // Most clients go on by themselves, and only their log has it.
+    // Most clients recover by themselves, so the user has to report missed changes.
     when: ifText(
       (lines) =>
         lines.some(({ raw, isProse }) => isProse && MISSES_CHANGES.test(raw)) &&
@@ -135,7 +135,7 @@ export const REQUEST_PATTERNS = withDefaults({ on: 'text', blames: 'nobody' }, [
     },
     on: 'line',
     title: t`The client sends keepalives more often than etcd allows, and etcd ends the connection`,
-    // Alone it is harmless: the client connects again.
+    // Harmless by itself: the client reconnects.
     when: ifText((lines) => lines.some(({ raw }) => /transport is closing|code = Unavailable/.test(raw))),
   },
   {

@@ -15,14 +15,14 @@ import type { Check, Observation, Remedy } from '../../types.ts';
 /** systemd's exit codes for what it could not do before it ran etcd (systemd.exec, "Process Exit Codes"). */
 const BY_EXIT_CODE: Readonly<Record<number, string>> = {
   200: 'WorkingDirectory',
-  // The program is looked for below it.
+  // The executable is looked up below it.
   203: 'RootDirectory',
   210: 'RootDirectory',
   216: 'Group',
   217: 'User',
 };
 
-/** A failure of what begins with "-" does not count. */
+/** systemd ignores failures of values that begin with "-". */
 const find = ({ directives = [] }: MemberEvidence, key: string): Directive[] =>
   directives.filter((each) => each.key === key && !/^[@:+!|]*-/.test(each.value));
 
@@ -38,7 +38,10 @@ function listFaulty(member: MemberEvidence): Directive[] {
 
 const REFUSED_FLAGS = /valid flag|verify(?:ing)? flags|provided but not defined|etcd --help/;
 
-/** An etcd that logs something else got its flags, so the text is not the unit as it is. Without a variable etcd runs all the same. */
+/**
+ * If etcd logs anything else, it received its flags, so the pasted unit is not the real one. A broken Environment= line
+ * does not stop etcd.
+ */
 export const detectBrokenCommand: Check = ({ printed = [], lines }) => {
   const hasFlags = lines.some(({ program, message }) => program === 'etcd' && !REFUSED_FLAGS.test(message));
   return listFacts(printed, 'brokenCommand')
@@ -61,7 +64,7 @@ export const detectFaultyUnitLine = forEachMember((member) => {
   };
 });
 
-/** A unit that does not name the settings any more, or a package's own in the place of one that is gone. */
+/** A unit that no longer names the settings, or a package's unit that replaced the cluster's. */
 export const detectUnitWithoutSettings = forEachMember((member, evidence) => {
   const { name, manager, directives = [] } = member;
   const source = directives.filter(({ key }) => /^(?:ExecStart|EnvironmentFile)$/.test(key));
@@ -81,7 +84,7 @@ const findValue = (lines: readonly LogLine[], key: string): string | undefined =
   lines.flatMap(({ raw }) => (raw.startsWith(`${key}=`) ? raw.slice(key.length + 1).trim() : []))[0];
 
 const SHELL = /^[-@:+!]*\S*\/(?:ba|da|k|z)?sh\b.* -\w*c\b/;
-/** A shell gives its place to a single plain command, and stays beside others: "a && b", pipes, output to a file. */
+/** A shell replaces itself with a single command, but stays for "a && b", pipes and redirections. */
 const STAYS = /[|;>]|&&/;
 const CONTAINER = /^[-@:+!]*\S*\b(?:docker|podman|nerdctl)\b.* (?:run|start)\b/;
 const BACKGROUND = /(?:^|\s)nohup\s|(?<!&)&["'\s]*$/;

@@ -14,7 +14,7 @@ interface StepFault extends Remedy {
   directive?: string;
 }
 
-/** A step that only limits or ranks etcd: it runs without it, too. */
+/** A limit or priority that etcd does not need. */
 const createLimit = (directive: string): StepFault => ({
   title: t`systemd may not apply ${directive}= of the unit, so it does not start etcd`,
   directive,
@@ -72,7 +72,7 @@ const SANDBOX: StepFault = {
   commands: [({ settings }) => settings, ...START_AGAIN],
 };
 
-/** EXEC has a cause of its own. */
+/** EXEC is `wrong-binary`. */
 const FAULTS: Readonly<Record<string, StepFault>> = {
   CHDIR: FOLDER,
   CHROOT: createLimit('RootDirectory'),
@@ -120,7 +120,7 @@ const nameStep = ({ raw }: LogLine): string | undefined => {
   return code ?? step ?? REASONS.find(([, pattern]) => pattern.test(raw))?.[0];
 };
 
-/** Of the unit, or as packages have them. */
+/** From the pasted unit, else the defaults of packages. */
 function readValues(lines: readonly LogLine[]): Record<string, string> {
   const find = (key: string) =>
     lines.flatMap(({ raw }) => new RegExp(String.raw`^${key}=-?(\S+)$`).exec(raw)?.[1] ?? [])[0];
