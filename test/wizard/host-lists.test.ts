@@ -201,6 +201,7 @@ describe('the readers of host lists', () => {
       mixed.replace(/ /g, '\n'),
       '"'.repeat(100_000),
       ' '.repeat(100_000),
+      '\n'.repeat(100_000),
       '{['.repeat(50_000),
     ]) {
       const start = process.cpuUsage();

@@ -19,12 +19,19 @@ const REPLACEMENTS: readonly [RegExp, string][] = [
   [/\uff1a/g, ':'],
   [/[\u201c-\u201f\u00ab\u00bb]/g, '"'],
   [/[\u2018-\u201b]/g, "'"],
-  // The list of members in etcd's own settings.
+  // The lookbehind tries a run of blank lines once. Trying it from each of its lines takes quadratic time.
   // `ETCDCTL_ENDPOINTS=https://10.0.11.1:2379,…`, `--endpoints=…`
-  [/^\s*(?:- +|export +)?(?:ETCDCTL_ENDPOINTS|--(?:etcd-servers|endpoints))[= ] *["']?([^"'\n]*?)["']?[ \\]*$/gm, '$1'],
+  [
+    /^(?<!^[^\S\n]*\n)\s*(?:- +|export +)?(?:ETCDCTL_ENDPOINTS|--(?:etcd-servers|endpoints))[= ] *["']?([^"'\n]*?)["']?[ \\]*$/gm,
+    '$1',
+  ],
   // `~/.ssh/known_hosts`, and what ssh-keyscan prints.
   [/^(\S+) +(?:ssh|ecdsa|sk)-[\w.@-]+ +AAAA\S*.*$/gm, '$1'],
-  [/^\s*(?:- +|export +)?(?:ETCD_INITIAL_CLUSTER|(?:--)?initial-cluster)[=: ] *["']?([^"'\n]*?)["']?[ \\]*$/gm, '$1'],
+  // The list of members in etcd's own settings.
+  [
+    /^(?<!^[^\S\n]*\n)\s*(?:- +|export +)?(?:ETCD_INITIAL_CLUSTER|(?:--)?initial-cluster)[=: ] *["']?([^"'\n]*?)["']?[ \\]*$/gm,
+    '$1',
+  ],
 ];
 
 /** @returns a problem if it is too long for a list of hosts */
