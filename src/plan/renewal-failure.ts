@@ -2,6 +2,7 @@
 
 import type { HostFacts } from '../base/facts.ts';
 import { t } from '../base/language.ts';
+import { formatDay } from '../base/time.ts';
 import { RENEWAL } from '../etcd/host-timers.ts';
 import { getDueTime } from '../pki/expiry.ts';
 import type { CertificateInfo } from '../pki/types.ts';
@@ -25,5 +26,5 @@ export function findRenewalFailure(
   const last = files && readLastResult(files[RENEWAL.result]?.content);
   if (last?.state === 'failed') return last.text;
   const due = Math.min(...certificates.map(getDueTime));
-  return now > due + GRACE_MS ? t`They have been due since ${new Date(due).toISOString().slice(0, 10)}.` : undefined;
+  return now > due + GRACE_MS ? t`They have been due since ${formatDay(due)}.` : undefined;
 }

@@ -8,6 +8,7 @@ import type { HostFacts } from '../../base/facts.ts';
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
+import { formatDay } from '../../base/time.ts';
 import { formatJsonLine } from '../../frontends/headless.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { createInteraction } from '../../frontends/run.ts';
@@ -203,7 +204,7 @@ function formatRow({
     host,
     formatCertificate(certificate),
     `${left}${state === 'due' ? t`, due` : ''}${recorded && state !== 'missing' ? t` (as recorded)` : ''}`,
-    notAfter === undefined ? '-' : new Date(notAfter).toISOString().slice(0, 10),
+    notAfter === undefined ? '-' : formatDay(notAfter),
     issuer ?? '-',
     [...(names.length > 0 ? names : [commonName ?? '-'])].join(' '),
   ].map(cleanLine);

@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { WizardError } from '../../base/errors.ts';
 import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
+import { formatDay } from '../../base/time.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import type { ExpiryRow } from '../../plan/expiry-table.ts';
 import type { Profile } from '../../profile/schema.ts';
@@ -44,5 +45,5 @@ export async function writeReminder(
   if (present !== undefined && !replace && !isReminder(present)) return { existing: path };
   // Nothing in it is secret, and it may be meant for others, too.
   await writeAtomic(path, reminder.ics, 0o644);
-  return { files: [path], date: new Date(reminder.at).toISOString().slice(0, 10) };
+  return { files: [path], date: formatDay(reminder.at) };
 }

@@ -4,10 +4,10 @@ import { createHash } from 'node:crypto';
 import { cleanLine } from '../../../base/clean.ts';
 import { t } from '../../../base/language.ts';
 import { nameProgram } from '../../../base/program-name.ts';
+import { DAY_MS, formatDay } from '../../../base/time.ts';
 import { getDueTime } from '../../../pki/expiry.ts';
 import type { ExpiryRow } from '../../../plan/expiry-table.ts';
 
-const DAY_MS = 86_400_000;
 /** RFC 5545, 3.1: longer lines are folded. Without the line break. */
 const MAX_LINE_BYTES = 75;
 /** Begins every file of this kind, so that one can be recognized and replaced. */
@@ -44,7 +44,7 @@ export function renderReminder(rows: readonly ExpiryRow[], input: ReminderInput)
   const { notAfter } = first.info;
   // Certificates of a few weeks are not due a month before their end.
   const at = Math.max(notAfter - 30 * DAY_MS, getDueTime(first.info), now);
-  const end = new Date(notAfter).toISOString().slice(0, 10);
+  const end = formatDay(notAfter);
   const command = `etcd-wizard certs ${isCa(first) ? 'rotate-ca' : 'renew'} ${profileArg}`;
   const uid = createHash('sha256').update(identity).digest('hex').slice(0, 32);
   const lines = [
