@@ -1,6 +1,6 @@
 /** What can be done on the home screen and with a saved cluster. */
 import { t } from '../src/base/language.ts';
-import type { Operation } from './operations.ts';
+import type { AppOperation } from './operations.ts';
 
 export interface Action<Id extends string = string> {
   id: Id;
@@ -23,7 +23,7 @@ export const HOME_ACTIONS: readonly Action<HomeAction>[] = [
 /** An entry in the menu of a saved cluster. Features provide them. */
 export interface ClusterAction extends Action {
   /** Starts at once. Without it, the entry opens the page that has its id. */
-  operation?: Operation;
+  operation?: AppOperation;
   /** The app lists it on a page of its feature instead. Its key still works everywhere. */
   isOnPage?: true;
 }

@@ -1,14 +1,14 @@
 /** What a feature's pages get from the app. */
 import type { ReactNode } from 'react';
-import type { Operation } from './operations.ts';
+import type { AppOperation } from './operations.ts';
 import type { PromptQueue } from './prompt-queue.ts';
 import type { ClusterPageProps } from './services.ts';
 
 export interface OperationPageProps extends ClusterPageProps {
   message?: string | undefined;
   /** What this page started last, to fill in its fields again. */
-  last?: Operation | undefined;
-  onOperate(operation: Operation): void;
+  last?: AppOperation | undefined;
+  onOperate(operation: AppOperation): void;
 }
 
 export interface PageProps extends OperationPageProps {

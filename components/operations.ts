@@ -13,9 +13,9 @@ export interface Operations {
 }
 
 export type NoOptions = Record<never, never>;
-export type OperationKind = keyof Operations;
-export type OperationOf<Kind extends OperationKind> = { kind: Kind } & Operations[Kind];
-export type Operation = { [Kind in OperationKind]: OperationOf<Kind> }[OperationKind];
+export type AppOperationKind = keyof Operations;
+export type OperationOf<Kind extends AppOperationKind> = { kind: Kind } & Operations[Kind];
+export type AppOperation = { [Kind in AppOperationKind]: OperationOf<Kind> }[AppOperationKind];
 
 /** A value that a screen proposes, and what the user should know about it. */
 export interface Proposal {

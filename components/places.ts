@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { t } from '../src/base/language.ts';
 import type { HealthSource } from '../src/health/types.ts';
 import type { WizardDraft } from '../src/wizard/types.ts';
-import type { Operation } from './operations.ts';
+import type { AppOperation } from './operations.ts';
 
 /** The screen that is open, and what an interruption has to stop or close. */
 export interface Place {
@@ -27,7 +27,7 @@ export interface OpenPage {
   /** Selected first on the page of members. */
   member?: string | undefined;
   /** The last operation that this page started. */
-  last?: Operation;
+  last?: AppOperation;
 }
 
 /** An open health pane. For the embedded cluster, the doctor and runs return to it. */
@@ -47,7 +47,7 @@ export interface Pane {
 export interface RunOptions {
   leaveAfter?: boolean;
   /** Default: a replay. After a replay with fixes, the doctor checks again. */
-  operation?: Operation;
+  operation?: AppOperation;
   /** Answers of the profile that was just saved, in case the user wants to change them. */
   draft?: WizardDraft;
   pane?: Pane;

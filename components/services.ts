@@ -22,7 +22,7 @@ import type {
 } from '../src/wizard/types.ts';
 import type { ClusterAction } from './actions.ts';
 import type { DoctorServices } from './doctor-services.ts';
-import type { OpenedSnapshot, Operation, Proposal, Upgrades } from './operations.ts';
+import type { AppOperation, OpenedSnapshot, Proposal, Upgrades } from './operations.ts';
 
 export interface SavedProfile {
   name: string;
@@ -183,13 +183,13 @@ export interface AppServices {
   /** Imports certificates from an external CA. @param files separated by commas @throws WizardError for unusable files */
   importCertificates(name: string, files: string): Promise<void>;
   /** Shows a plan before hosts are changed. A failed run also resolves. */
-  operate(name: string, operation: Operation, run: RunContext): Promise<RunResult>;
+  operate(name: string, operation: AppOperation, run: RunContext): Promise<RunResult>;
   /** Paths in the present folder and from before upgrades, the newest first. Never rejects. */
   listSnapshots(name: string): Promise<Proposal[]>;
   /** Reads its keys, and compares them with the cluster's. @throws WizardError for a file that is no snapshot */
   openSnapshot(name: string, file: string): Promise<OpenedSnapshot>;
   /** Quick checks before the operation starts. @throws WizardError if the operation would be refused */
-  checkOperation(name: string, operation: Operation): Promise<void>;
+  checkOperation(name: string, operation: AppOperation): Promise<void>;
   /** @throws WizardError if its etcd cannot be upgraded from here */
   listUpgrades(name: string): Promise<Upgrades>;
   /**
@@ -232,7 +232,7 @@ export interface AppServices {
     fault?: PracticeFault,
   ): Promise<HealthSource>;
   /** Like {@link operate}, for the embedded cluster. */
-  fixEmbedded(operation: Operation, run: RunContext): Promise<RunResult>;
+  fixEmbedded(operation: AppOperation, run: RunContext): Promise<RunResult>;
 }
 
 /** A page of a saved cluster. */

@@ -39,13 +39,13 @@ const ABSENT: ReadonlySet<Sample['failure']> = new Set([
 ]);
 
 export function evaluateHealth(samples: readonly Sample[], options: HealthContext): ClusterHealth {
-  const clusterId = mostCommon(samples.map((sample) => sample.clusterId));
+  const clusterId = findMostCommon(samples.map((sample) => sample.clusterId));
   const own = samples.filter((sample) => sample.clusterId === clusterId);
-  const leaderId = mostCommon(own.map((sample) => (sample.leaderId === '0' ? undefined : sample.leaderId)));
+  const leaderId = findMostCommon(own.map((sample) => (sample.leaderId === '0' ? undefined : sample.leaderId)));
   const leaderSample = own.find(({ memberId }) => memberId !== undefined && memberId === leaderId);
   const members = samples.map((sample) => evaluateMember(sample, { clusterId, leaderId, leaderSample, options }));
   const votes = countVotes(members, options);
-  const state = stateOf(members, votes);
+  const state = getState(members, votes);
   const terms = members.flatMap(({ up, sample }) => (up ? (sample.term ?? []) : []));
   const days = members.flatMap((member) => member.daysLeft ?? []);
   const quota = Math.min(...members.flatMap(({ quotaBytes }) => quotaBytes ?? []));
@@ -53,7 +53,7 @@ export function evaluateHealth(samples: readonly Sample[], options: HealthContex
   const successes = options.features?.flatMap((feature) => feature.successes ?? []) ?? [];
   return {
     state,
-    quorum: quorumInWords(state, votes),
+    quorum: formatQuorum(state, votes),
     up: votes.up,
     total: votes.total,
     mayFail: votes.up - votes.needed,
@@ -153,7 +153,7 @@ function evaluateMember(
   const member = {
     name,
     url,
-    role: isLearner ? ('learner' as const) : up ? roleOf(sample, leaderId) : ('unknown' as const),
+    role: isLearner ? ('learner' as const) : up ? getRole(sample, leaderId) : ('unknown' as const),
     up,
     sample,
     lag: ahead === undefined ? undefined : Math.max(0, ahead - (sample.raftIndex ?? 0)),
@@ -169,7 +169,7 @@ function evaluateMember(
   };
 }
 
-function roleOf({ memberId, leaderId }: Sample, leader: string | undefined): MemberHealth['role'] {
+function getRole({ memberId, leaderId }: Sample, leader: string | undefined): MemberHealth['role'] {
   if (memberId === undefined) return 'unknown';
   if (memberId === leader) return 'leader';
   return leaderId === '0' ? 'unknown' : 'follower';
@@ -194,10 +194,10 @@ interface Votes {
 }
 
 function countVotes(members: readonly MemberHealth[], { expected = [], known }: HealthContext): Votes {
-  const voting = distinct(members.filter((member) => member.role !== 'learner'));
+  const voting = listDistinct(members.filter((member) => member.role !== 'learner'));
   // Without a member list from the cluster, the profile defines the voting members.
   const unseen = known
-    ? unseenOfKnown(known, members)
+    ? listUnsampled(known, members)
     : expected.flatMap(({ name }) => (members.some((member) => member.name === name) ? [] : name));
   const total = Math.max(1, known ? known.filter((each) => !each.isLearner).length : voting.length + unseen.length);
   return {
@@ -217,7 +217,7 @@ function countVotes(members: readonly MemberHealth[], { expected = [], known }: 
 }
 
 /** Members without an endpoint. An endpoint that never answered may belong to any of them. */
-function unseenOfKnown(known: readonly EtcdMember[], members: readonly MemberHealth[]): string[] {
+function listUnsampled(known: readonly EtcdMember[], members: readonly MemberHealth[]): string[] {
   const unseen = known.filter(
     (each) =>
       !each.isLearner && !members.some((member) => member.sample.memberId === each.id || member.name === each.name),
@@ -229,13 +229,13 @@ function unseenOfKnown(known: readonly EtcdMember[], members: readonly MemberHea
 }
 
 /** Two endpoints of one member (localhost and its address) are one vote. */
-const distinct = (members: readonly MemberHealth[]): MemberHealth[] =>
+const listDistinct = (members: readonly MemberHealth[]): MemberHealth[] =>
   members.filter(({ sample: { memberId } }, index) => {
     if (memberId === undefined || memberId === '0') return true;
     return members.findIndex(({ sample }) => sample.memberId === memberId) === index;
   });
 
-function stateOf(members: readonly MemberHealth[], votes: Votes): ClusterHealth['state'] {
+function getState(members: readonly MemberHealth[], votes: Votes): ClusterHealth['state'] {
   if (votes.up === 0 && !votes.proven) return votes.down > votes.total - votes.needed ? 'no-quorum' : 'unknown';
   const up = members.filter((member) => member.up);
   const leaderless = up.every(({ role, sample }) => role === 'learner' || sample.leaderId === '0');
@@ -249,7 +249,7 @@ function stateOf(members: readonly MemberHealth[], votes: Votes): ClusterHealth[
   return well && !expired && leaders.size <= 1 ? 'healthy' : 'degraded';
 }
 
-function quorumInWords(state: ClusterHealth['state'], { up, total, needed, unseen }: Votes): string {
+function formatQuorum(state: ClusterHealth['state'], { up, total, needed, unseen }: Votes): string {
   const count = t`${up} of ${total}`;
   if (state === 'unknown') return t`nothing known of ${formatCount(total, 'member')}: no look succeeded`;
   if (unseen.length > 0 && state !== 'no-quorum' && up + unseen.length >= needed) {
@@ -266,7 +266,7 @@ function quorumInWords(state: ClusterHealth['state'], { up, total, needed, unsee
 }
 
 /** The most frequent value; the first one in a tie. */
-function mostCommon(values: readonly (string | undefined)[]): string | undefined {
+function findMostCommon(values: readonly (string | undefined)[]): string | undefined {
   const known = values.filter((value) => value !== undefined);
   return [...groupBy(known, String).values()].sort((a, b) => b.length - a.length)[0]?.[0];
 }

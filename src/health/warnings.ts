@@ -24,32 +24,32 @@ export function listMemberWarnings(
   }: { foreign: boolean; leaderId: string | undefined; jobWarnings: readonly string[] },
 ): string[] {
   const { sample, daysLeft, lag, role, renewalFailure } = member;
-  const remarks: string[] = [];
-  if (sample.error !== undefined) remarks.push(sample.error);
-  if (foreign) remarks.push(t`belongs to another cluster`);
-  if (sample.complaint !== undefined) remarks.push(sample.complaint);
+  const warnings: string[] = [];
+  if (sample.error !== undefined) warnings.push(sample.error);
+  if (foreign) warnings.push(t`belongs to another cluster`);
+  if (sample.complaint !== undefined) warnings.push(sample.complaint);
   if (daysLeft !== undefined && daysLeft < 0)
-    remarks.push(t`its certificate expired ${formatCount(-daysLeft, 'day')} ago`);
+    warnings.push(t`its certificate expired ${formatCount(-daysLeft, 'day')} ago`);
   else if (daysLeft !== undefined && isExpiryNear(daysLeft, member.isShortLived))
-    remarks.push(
+    warnings.push(
       daysLeft === 0 ? t`its certificate expires today` : t`its certificate expires in ${formatCount(daysLeft, 'day')}`,
     );
   if (renewalFailure !== undefined)
-    remarks.push(t`its host fails to renew its certificates. ${renewalFailure} The doctor can tell why.`);
-  remarks.push(...jobWarnings);
-  if (sample.failedAt !== undefined || foreign) return remarks;
-  if (sample.alarms.length > 0) remarks.push(t`alarm ${sample.alarms.join(', ')}`);
+    warnings.push(t`its host fails to renew its certificates. ${renewalFailure} The doctor can tell why.`);
+  warnings.push(...jobWarnings);
+  if (sample.failedAt !== undefined || foreign) return warnings;
+  if (sample.alarms.length > 0) warnings.push(t`alarm ${sample.alarms.join(', ')}`);
   if (leaderId !== undefined && ![undefined, '0', leaderId].includes(sample.leaderId))
-    remarks.push(t`sees another leader: an election is under way, or it is cut off`);
-  if (lag !== undefined && lag > MAX_APPLY_GAP) remarks.push(t`${lag} entries behind the leader`);
+    warnings.push(t`sees another leader: an election is under way, or it is cut off`);
+  if (lag !== undefined && lag > MAX_APPLY_GAP) warnings.push(t`${lag} entries behind the leader`);
   const gap = (sample.raftIndex ?? 0) - (sample.raftAppliedIndex ?? sample.raftIndex ?? 0);
-  if (gap > MAX_APPLY_GAP) remarks.push(t`${gap} entries wait to be applied: its disk or processor does not keep up`);
+  if (gap > MAX_APPLY_GAP) warnings.push(t`${gap} entries wait to be applied: its disk or processor does not keep up`);
   if (sample.latencyMs !== undefined && sample.latencyMs > SLOW_MS)
-    remarks.push(t`answers slowly (${Math.round(sample.latencyMs)} ms): slow disk, busy host or slow network`);
-  remarks.push(...listSizeWarnings(member));
-  if (role === 'learner') remarks.push(t`a learner: has no vote yet`);
-  if (sample.tls === 'plain') remarks.push(t`plain http: nothing is encrypted and everybody is let in`);
-  return remarks;
+    warnings.push(t`answers slowly (${Math.round(sample.latencyMs)} ms): slow disk, busy host or slow network`);
+  warnings.push(...listSizeWarnings(member));
+  if (role === 'learner') warnings.push(t`a learner: has no vote yet`);
+  if (sample.tls === 'plain') warnings.push(t`plain http: nothing is encrypted and everybody is let in`);
+  return warnings;
 }
 
 /** With the alarm NOSPACE the cluster has a warning already. */
@@ -84,56 +84,56 @@ export function listClusterWarnings(
 ): string[] {
   const { unseen, leaderId, forecast, options } = view;
   const up = members.filter((member) => member.up);
-  const remarks: string[] = [...(options.unfinished ?? []).map(formatUnfinished), ...(options.warnings ?? [])];
+  const warnings: string[] = [...(options.unfinished ?? []).map(formatUnfinished), ...(options.warnings ?? [])];
   const clusters = new Set(members.flatMap((member) => member.sample.clusterId ?? []));
   if (clusters.size > 1)
-    remarks.push(
+    warnings.push(
       t`the endpoints belong to ${clusters.size} different clusters: a member was started with another token, or with the data of another cluster`,
     );
   if (leaderId === undefined && up.some(({ sample }) => sample.leaderId !== undefined))
-    remarks.push(t`there is no leader: nothing can be written`);
+    warnings.push(t`there is no leader: nothing can be written`);
   const alarms = new Set(members.flatMap((member) => member.sample.alarms));
   if (alarms.has('NOSPACE'))
-    remarks.push(
+    warnings.push(
       t`alarm NOSPACE: the database is full, etcd takes only reads and deletes until it is compacted, defragmented and the alarm disarmed, which "defrag" does`,
     );
   else if (forecast !== undefined && forecast.days <= FORECAST_DAYS)
-    remarks.push(
+    warnings.push(
       forecast.days === 0
         ? t`the database is full within a day: it grows by ${formatBytes(forecast.bytesPerDay)} a day`
         : t`the database is full in about ${formatCount(forecast.days, 'day')}: it grows by ${formatBytes(forecast.bytesPerDay)} a day`,
     );
   if (alarms.has('CORRUPT'))
-    remarks.push(
+    warnings.push(
       t`alarm CORRUPT: the members’ data differ; the doctor shows how to find and replace the member that is wrong`,
     );
-  remarks.push(...versionRemarks(up));
+  warnings.push(...listVersionWarnings(up));
   const { expected, known } = options;
   if (expected !== undefined && known !== undefined) {
     const strangers = compareMemberList(known, expected).surplus.map(
       ({ name, peerUrls }) => name || peerUrls.join(', '),
     );
     if (strangers.length > 0)
-      remarks.push(
+      warnings.push(
         t`the cluster has ${formatCount(strangers.length, 'member')} that the profile does not name: ${strangers.join(', ')}`,
       );
     const absent = expected.flatMap((each) => (findListed(known, each)?.name ? [] : each.name));
-    if (absent.length > 0) remarks.push(t`not a member of the cluster, or never started: ${absent.join(', ')}`);
+    if (absent.length > 0) warnings.push(t`not a member of the cluster, or never started: ${absent.join(', ')}`);
   }
-  if (unseen.length > 0) remarks.push(t`not looked at: ${unseen.join(', ')}`);
+  if (unseen.length > 0) warnings.push(t`not looked at: ${unseen.join(', ')}`);
   const around = up.filter(({ sample }) => sample.viaSsh === true).map(({ name }) => name);
-  if (around.length > 0) remarks.push(formatDetour(around));
+  if (around.length > 0) warnings.push(formatDetour(around));
   const { features = [] } = options;
-  remarks.push(...features.flatMap(({ unchecked }) => unchecked ?? []).slice(0, 1));
-  remarks.push(...features.flatMap((feature) => feature.warnings ?? []));
+  warnings.push(...features.flatMap(({ unchecked }) => unchecked ?? []).slice(0, 1));
+  warnings.push(...features.flatMap((feature) => feature.warnings ?? []));
   for (const { name, certificate } of options.extraCertificates ?? []) {
     if (members.some((member) => member.name === name)) continue;
     const days = countDaysLeft(certificate.notAfter, options.now);
-    if (days < 0) remarks.push(t`${name} expired ${formatCount(-days, 'day')} ago`);
+    if (days < 0) warnings.push(t`${name} expired ${formatCount(-days, 'day')} ago`);
     else if (isExpiryNear(days, isShortLived(certificate, options.now)))
-      remarks.push(t`${name} expires in ${formatCount(days, 'day')}`);
+      warnings.push(t`${name} expires in ${formatCount(days, 'day')}`);
   }
-  return remarks;
+  return warnings;
 }
 
 /** @param key opens the page that upgrades; absent outside the app */
@@ -147,7 +147,7 @@ export function formatReleaseWarning({ text, better, command }: ReleaseWarning, 
 export const formatDetour = (names: readonly string[]): string =>
   t`this machine has no way of its own to ${names.join(', ')}: looked at through SSH to the host`;
 
-function versionRemarks(up: readonly MemberHealth[]): string[] {
+function listVersionWarnings(up: readonly MemberHealth[]): string[] {
   const byVersion = groupBy(
     up.filter(({ sample }) => sample.version),
     ({ sample }) => sample.version ?? '',

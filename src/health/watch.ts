@@ -59,10 +59,10 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
   );
   let members: EtcdMember[] | undefined;
   let usesAuth = true;
-  let looks = 0;
+  let sampleCount = 0;
   let current: Promise<ClusterHealth> | undefined;
 
-  const lookAt = async (): Promise<ClusterHealth> => {
+  const sampleHealth = async (): Promise<ClusterHealth> => {
     const [samples, features, records] = await Promise.all([
       sampleAll(links),
       Promise.all(options.featureChecks?.map((check) => check()) ?? []),
@@ -72,7 +72,7 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
       ({ memberId }) => memberId !== undefined && !members?.some(({ id }) => id === memberId),
     );
     const { unfinished = [], warnings = [] } = records ?? {};
-    const isDue = newcomer || looks++ % LIST_EVERY === 0;
+    const isDue = newcomer || sampleCount++ % LIST_EVERY === 0;
     if (isDue) members = (await askMember(links, (client) => client.members()))?.members ?? members;
     if (options.enableLimits !== undefined && (isDue || !usesAuth))
       usesAuth = (await askMember(links, (client) => client.usesAuth())) ?? usesAuth;
@@ -82,7 +82,7 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
     ].join(' ');
     const used = Math.max(...samples.flatMap(({ dbInUseBytes }) => dbInUseBytes ?? []));
     return evaluateHealth(
-      samples.map((sample) => named(sample, members, options.expected !== undefined)),
+      samples.map((sample) => withMemberName(sample, members, options.expected !== undefined)),
       {
         now: Date.now(),
         expected: options.expected,
@@ -103,7 +103,7 @@ export function createHealthSource(options: HealthSourceOptions): HealthSource {
     title: options.title,
     ...(options.recorded && { recorded: options.recorded }),
     sample: () => {
-      current ??= lookAt().finally(() => {
+      current ??= sampleHealth().finally(() => {
         current = undefined;
       });
       return current;
@@ -136,7 +136,7 @@ async function askMember<T>(
  * An endpoint given by address takes its member's name, even while that member is down; one from a profile keeps its
  * name.
  */
-function named(sample: Sample, members: readonly EtcdMember[] | undefined, byProfile: boolean): Sample {
+function withMemberName(sample: Sample, members: readonly EtcdMember[] | undefined, byProfile: boolean): Sample {
   if (byProfile || members === undefined) return sample;
   const { endpoint, memberId } = sample;
   const name = members.find(({ id, clientUrls }) =>

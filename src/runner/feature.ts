@@ -1,6 +1,6 @@
 /** What a feature adds to the command line, the menus and the app. */
 import type { ClusterAction } from '../../components/actions.ts';
-import type { OperationKind, OperationOf } from '../../components/operations.ts';
+import type { AppOperationKind, OperationOf } from '../../components/operations.ts';
 import type { AppServices } from '../../components/services.ts';
 import type { HostJob } from '../engine/options.ts';
 import type { CommandIo, HealthAccess } from '../frontends/io.ts';
@@ -19,7 +19,7 @@ export interface Feature {
   /** Its entries in the menu of a saved cluster. */
   menu?: readonly MenuItem[];
   /** What the app's screens can start. */
-  operations?: { [Kind in OperationKind]?: OperationHandler<OperationOf<Kind>> };
+  operations?: { [Kind in AppOperationKind]?: OperationHandler<OperationOf<Kind>> };
   /** The kinds of entries that its unfinished operations leave in the journal. */
   journal?: JournalKinds;
   /** What it has the hosts do on a timer. Every plan includes it. */

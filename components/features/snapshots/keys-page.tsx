@@ -7,7 +7,7 @@ import { useWindowSize } from '../../../src/terminal/ink.ts';
 import { Frame } from '../../frame.tsx';
 import { useBindings } from '../../keys.tsx';
 import { BLANK, bold, dim, type Line, line, notice, ok, paragraph, renderPointer } from '../../lines.ts';
-import type { OpenedSnapshot, Operation } from '../../operations.ts';
+import type { AppOperation, OpenedSnapshot } from '../../operations.ts';
 import { ErrorScreen, LoadingScreen } from '../../screens/message-screens.tsx';
 import type { ClusterPageProps } from '../../services.ts';
 import { useLoaded } from '../../use-loaded.ts';
@@ -16,7 +16,7 @@ import { type KeysRow, listRows } from './keys-rows.ts';
 
 export interface KeysPageProps extends ClusterPageProps {
   file: string;
-  onOperate(operation: Operation): void;
+  onOperate(operation: AppOperation): void;
 }
 
 export function KeysPage({ name, file, services, onOperate, onBack }: KeysPageProps): ReactNode {

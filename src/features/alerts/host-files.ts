@@ -16,7 +16,7 @@ import type { Profile } from '../../profile/schema.ts';
 import { getLayout, listDataFolders } from '../../runtimes/layout.ts';
 import { WATCH_FILE } from './plan.ts';
 import { WATCH_SCRIPT } from './scripts/watch.ts';
-import type { AlertKind } from './scripts/watch-judge.ts';
+import type { AlertKind } from './scripts/watch-evaluate.ts';
 
 type Facts = Pick<HostFacts, 'host' | 'init' | 'package' | 'files'>;
 

@@ -2,7 +2,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, it } from 'vitest';
-import type { Operation } from '../../../components/operations.ts';
+import type { AppOperation } from '../../../components/operations.ts';
 import { asWizardError } from '../../../src/base/errors.ts';
 import { checkOperation, operate } from '../../../src/commands/app/operate.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
@@ -38,7 +38,7 @@ const io = {
 } as unknown as CommandIo;
 
 /** Agrees to every plan. @returns what the app shows of it, and what it came to */
-async function run(operation: Operation, isAgreed = true): Promise<string> {
+async function run(operation: AppOperation, isAgreed = true): Promise<string> {
   const lines: string[] = [];
   const emit = (event: RunEvent) => {
     if (event.type === 'plan') lines.push(...event.plan.actions.map(({ host, title }) => `plan ${host}: ${title}`));

@@ -135,7 +135,7 @@ own() {
   own
   printf '%s\n' "$faults"
   cat "$run/state"
-} | awk -v me="$me" -v cluster="$cluster" -v now="$now" '@JUDGE@' >"$run/judged"
+} | awk -v me="$me" -v cluster="$cluster" -v now="$now" '@EVALUATE_ALERTS@' >"$run/judged"
 grep '^state ' "$run/judged" >"$run/state"
 if grep -q -E '^(begin|over) ' "$run/judged"; then
   grep -v '^state ' "$run/judged" | while read -r event kind name since detail; do

@@ -5,7 +5,7 @@ import { GRACE, NOTIFY } from '../../../etcd/host-timers.ts';
 import { FIXED_PATH } from '../../../hosts/scripts/path.ts';
 import watchTemplate from './watch.sh';
 import { CAUSE_VALUES } from './watch-cause.ts';
-import { ALERT_KINDS, JUDGE } from './watch-judge.ts';
+import { ALERT_KINDS, EVALUATE_ALERTS } from './watch-evaluate.ts';
 
 /**
  * Reads shell variables from `settings` in its folder, and the service's password, token or address from `secret`. Its last result stays in
@@ -20,6 +20,6 @@ export const WATCH_SCRIPT = fillScript(watchTemplate, {
   ...CAUSE_VALUES,
   GRACE_SNAPSHOT: GRACE.snapshot,
   GRACE_COPY: GRACE.copy,
-  JUDGE: JUDGE.trimEnd(),
+  EVALUATE_ALERTS: EVALUATE_ALERTS.trimEnd(),
   KIND_CASES: ALERT_KINDS.map((kind) => `      ${kind}) say=$say_${kind} next=$next_${kind} ;;`).join('\n'),
 });

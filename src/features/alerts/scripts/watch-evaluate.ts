@@ -1,7 +1,7 @@
 /** The awk program by which the alert script decides what to report. */
 
 import { fillScript } from '../../../base/fill-script.ts';
-import judgeTemplate from './watch-judge.awk';
+import evaluateTemplate from './watch-evaluate.awk';
 
 /** Each has the texts `say_KIND` and `next_KIND` in the script's settings. */
 export const ALERT_KINDS = [
@@ -35,4 +35,4 @@ export type AlertKind = (typeof ALERT_KINDS)[number];
  *
  * Output: new lines of state; `begin` and `over` with what this host has to send; and `works` or `stands` with the members that serve.
  */
-export const JUDGE = fillScript(judgeTemplate, { ALERT_KINDS: ALERT_KINDS.join('|') });
+export const EVALUATE_ALERTS = fillScript(evaluateTemplate, { ALERT_KINDS: ALERT_KINDS.join('|') });
