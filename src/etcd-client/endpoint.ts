@@ -2,12 +2,12 @@
 
 import { cleanLine } from '../base/clean.ts';
 import type { EtcdMember } from '../etcd/members.ts';
+import { Message } from '../etcd/protobuf.ts';
 import type { KeysHash } from '../etcd/snapshot-file.ts';
 import { getMinorVersion } from '../etcd/versions.ts';
 import { EndpointError } from './failure.ts';
 import type { StreamLimits } from './grpc-request.ts';
 import { KeyClient } from './key-client.ts';
-import { Message } from './protobuf.ts';
 
 /** What a member reports of itself. */
 export interface StatusFields {

@@ -2,10 +2,10 @@
 
 import { t } from '../base/language.ts';
 import { toKeyRange } from '../etcd/key-range.ts';
+import { encodeMessage, Message } from '../etcd/protobuf.ts';
 import { EndpointError } from './failure.ts';
 import { GrpcConnection } from './grpc.ts';
 import type { ExchangeLimits } from './grpc-request.ts';
-import { encodeMessage, Message } from './protobuf.ts';
 
 /** etcd accepts values of 1.5 MB by default, and more if configured. */
 const MAX_VALUE = { maxBytes: 1 << 24 };

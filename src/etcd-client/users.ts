@@ -1,8 +1,9 @@
 /** Reads and changes etcd's own users and roles. */
+
+import { encodeMessage } from '../etcd/protobuf.ts';
 import { type EtcdUsers, hasOwnLogin, type MessageFields, type UserStep } from '../etcd/users.ts';
 import type { EndpointClient } from './endpoint.ts';
 import { EndpointError } from './failure.ts';
-import { encodeMessage } from './protobuf.ts';
 
 const encode = (fields: MessageFields): Buffer =>
   encodeMessage(

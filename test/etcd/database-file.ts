@@ -1,6 +1,6 @@
 /** Databases as etcd writes them, made without an etcd. */
 import { createHash } from 'node:crypto';
-import { encodeMessage } from '../../src/etcd-client/protobuf.ts';
+import { encodeMessage } from '../../src/etcd/protobuf.ts';
 import { bucket, formatHeads, type Item, PAGE, page, revision } from './bolt-pages.ts';
 
 /** A database with these buckets. Leaves have few entries and branches few leaves, so that small trees have several levels. */

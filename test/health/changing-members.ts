@@ -1,7 +1,7 @@
 /** Members m1, m2 … on loopback and without TLS, whose state a test changes while they run. They end with it. */
 import type { ServerHttp2Stream } from 'node:http2';
 import { onTestFinished } from 'vitest';
-import { encodeMessage } from '../../src/etcd-client/protobuf.ts';
+import { encodeMessage } from '../../src/etcd/protobuf.ts';
 import type { ClusterTarget } from '../../src/health/wait.ts';
 import { answerCall, etcdServer } from './servers.ts';
 

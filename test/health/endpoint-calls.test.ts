@@ -1,7 +1,7 @@
 /** Each call of the client: its request and its answer, by the field numbers of etcd's api/etcdserverpb/rpc.proto. */
 import { describe, expect, it } from 'vitest';
+import { encodeMessage as encode } from '../../src/etcd/protobuf.ts';
 import type { EndpointClient } from '../../src/etcd-client/endpoint.ts';
-import { encodeMessage as encode } from '../../src/etcd-client/protobuf.ts';
 import { type Fields, nameMethod, type Reply, startFakeEtcd } from './fake-etcd.ts';
 
 const bytes = (text: string) => Buffer.from(text);

@@ -2,8 +2,8 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
+import { encodeMessage } from '../../src/etcd/protobuf.ts';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
-import { encodeMessage } from '../../src/etcd-client/protobuf.ts';
 import { sampleEndpoint } from '../../src/health/sample.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';
 import { makeAuthority } from './cluster.ts';

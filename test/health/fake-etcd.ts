@@ -1,7 +1,7 @@
 /** An etcd on loopback whose answers the test writes, and which keeps each request. */
 import { onTestFinished } from 'vitest';
+import { encodeMessage, Message } from '../../src/etcd/protobuf.ts';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
-import { encodeMessage, Message } from '../../src/etcd-client/protobuf.ts';
 import { answerCall, type EtcdTls, etcdServer, STATUS } from './servers.ts';
 
 export type Fields = Parameters<typeof encodeMessage>[0];

@@ -1,5 +1,5 @@
 /** Servers in the place of a cluster's members, on loopback and without TLS. */
-import { encodeMessage, Message } from '../../src/etcd-client/protobuf.ts';
+import { encodeMessage, Message } from '../../src/etcd/protobuf.ts';
 import { answerCall, etcdServer, type Running } from './servers.ts';
 
 export interface FakeMembers {

@@ -3,8 +3,8 @@ import { getEventListeners } from 'node:events';
 import type { ServerHttp2Stream } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { encodeMessage } from '../../src/etcd/protobuf.ts';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
-import { encodeMessage } from '../../src/etcd-client/protobuf.ts';
 import { changeUsers } from '../../src/etcd-client/users.ts';
 import { answerCall, etcdServer, STATUS } from './servers.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { encodeMessage, Message } from '../../src/etcd-client/protobuf.ts';
+import { encodeMessage, Message } from '../../src/etcd/protobuf.ts';
 
 describe('Message', () => {
   it('skips unknown fields of every wire type', () => {

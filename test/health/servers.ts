@@ -11,7 +11,7 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
-import { encodeMessage } from '../../src/etcd-client/protobuf.ts';
+import { encodeMessage } from '../../src/etcd/protobuf.ts';
 import { must } from '../setup/process.ts';
 
 export interface Running {

@@ -1,8 +1,8 @@
 /** An answer of many messages, such as a member's whole database, and what ends it early. */
 import type { ServerHttp2Stream } from 'node:http2';
 import { expect, it, onTestFinished } from 'vitest';
+import { encodeMessage } from '../../src/etcd/protobuf.ts';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
-import { encodeMessage } from '../../src/etcd-client/protobuf.ts';
 import { etcdServer } from './servers.ts';
 
 /** One message with these bytes and the number that remain. */

@@ -1,8 +1,8 @@
 /** etcd's own users and roles, made from a profile's clients. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { encodeMessage } from '../../src/etcd/protobuf.ts';
 import { isManaged, listStepsBack, listUserSteps, type WantedUser } from '../../src/etcd/users.ts';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
-import { encodeMessage } from '../../src/etcd-client/protobuf.ts';
 import { changePassword, changeUsers, hasOtherPassword, readUsers } from '../../src/etcd-client/users.ts';
 import { observeCluster, waitForQuorum } from '../../src/health/wait.ts';
 import { type EtcdVersion, findEtcd } from '../setup/etcd.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { encodeMessage as encode } from '../../src/etcd-client/protobuf.ts';
+import { encodeMessage as encode } from '../../src/etcd/protobuf.ts';
 import { changePassword, changeUsers, hasOtherPassword, readUsers } from '../../src/etcd-client/users.ts';
 import { observeCluster } from '../../src/health/wait.ts';
 import { type Replies, type Reply, startFakeEtcd } from './fake-etcd.ts';

@@ -1,7 +1,7 @@
 /** What a verification says about a cluster in memory that is not as it should be. */
 
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { Message } from '../../src/etcd-client/protobuf.ts';
+import { Message } from '../../src/etcd/protobuf.ts';
 import type { VerificationOptions } from '../../src/health/verification-run.ts';
 import { verifyCluster } from '../../src/health/verify-cluster.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';

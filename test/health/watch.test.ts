@@ -1,6 +1,6 @@
 /** The source of the live view, over several samples. */
 import { expect, it, onTestFinished } from 'vitest';
-import { encodeMessage } from '../../src/etcd-client/protobuf.ts';
+import { encodeMessage } from '../../src/etcd/protobuf.ts';
 import { createHealthSource, type HealthSourceOptions } from '../../src/health/watch.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { DialError } from '../../src/hosts/transport.ts';

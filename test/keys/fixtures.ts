@@ -1,5 +1,5 @@
 /** Objects as Kubernetes stores them. */
-import { encodeMessage } from '../../src/etcd-client/protobuf.ts';
+import { encodeMessage } from '../../src/etcd/protobuf.ts';
 
 export interface ObjectFacts {
   kind: string;

@@ -1,7 +1,7 @@
 /** As much of a cluster's etcd as commands ask, in memory: every member answers at a port of its own. */
 import { createHash } from 'node:crypto';
 import type { ServerHttp2Stream } from 'node:http2';
-import { encodeMessage, Message } from '../../src/etcd-client/protobuf.ts';
+import { encodeMessage, Message } from '../../src/etcd/protobuf.ts';
 import { bucket, formatHeads, page, revision } from '../etcd/bolt-pages.ts';
 import { answerCall, type EtcdTls, etcdServer, type Running } from '../health/servers.ts';
 

@@ -8,7 +8,7 @@ import { gatherDials } from '../../../src/doctor/gather/dials.ts';
 import { type GatherRequest, gatherEvidence } from '../../../src/doctor/gather/index.ts';
 import { sampleMembers } from '../../../src/doctor/gather/samples.ts';
 import { THIS_COMPUTER } from '../../../src/doctor/progress.ts';
-import { encodeMessage } from '../../../src/etcd-client/protobuf.ts';
+import { encodeMessage } from '../../../src/etcd/protobuf.ts';
 import { formatDetour } from '../../../src/health/warnings.ts';
 import { DialError, type Transport } from '../../../src/hosts/transport.ts';
 import { type Replies, startFakeEtcd } from '../../health/fake-etcd.ts';

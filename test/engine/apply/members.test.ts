@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { changeMembership, updateMember } from '../../../src/engine/apply/members.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
-import { encodeMessage } from '../../../src/etcd-client/protobuf.ts';
+import { encodeMessage } from '../../../src/etcd/protobuf.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import type { ActionOf } from '../../../src/plan/types.ts';
 import { profileOf } from '../../etcd/fixtures.ts';

@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { setUsers } from '../../../src/engine/apply/users.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
-import { encodeMessage, Message } from '../../../src/etcd-client/protobuf.ts';
+import { encodeMessage, Message } from '../../../src/etcd/protobuf.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { answerCall, etcdServer, STATUS } from '../../health/servers.ts';
 import { formatOutcome, settle } from '../outcome.ts';

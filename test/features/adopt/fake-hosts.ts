@@ -1,7 +1,7 @@
 /** Fake hosts on which etcd runs, and which note what is asked of them. */
 import type { Duplex } from 'node:stream';
 import { WizardError } from '../../../src/base/errors.ts';
-import { encodeMessage } from '../../../src/etcd-client/protobuf.ts';
+import { encodeMessage } from '../../../src/etcd/protobuf.ts';
 import type { AdoptOptions } from '../../../src/features/adopt/adopt.ts';
 import { dialDirectly } from '../../../src/hosts/dial.ts';
 import { DialError, type ExecOptions, type Transport } from '../../../src/hosts/transport.ts';

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach } from 'vitest';
-import { encodeMessage } from '../../../src/etcd-client/protobuf.ts';
+import { encodeMessage } from '../../../src/etcd/protobuf.ts';
 import { answerCall, etcdServer, type Running, STATUS } from '../../health/servers.ts';
 import { process, record, text, unit } from '../../hosts/discovery/report.ts';
 import { HostedHome } from '../../support/hosted-home.ts';

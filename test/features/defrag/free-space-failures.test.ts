@@ -1,6 +1,6 @@
 /** A member that refuses a step, or a user who interrupts it. */
 import { expect, it } from 'vitest';
-import { encodeMessage } from '../../../src/etcd-client/protobuf.ts';
+import { encodeMessage } from '../../../src/etcd/protobuf.ts';
 import { freeSpace } from '../../../src/features/defrag/free-space.ts';
 import { type Replies, startFakeEtcd } from '../../health/fake-etcd.ts';
 import { STATUS } from '../../health/servers.ts';

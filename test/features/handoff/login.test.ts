@@ -1,7 +1,7 @@
 /** `handoff patroni --install` where etcd has Patroni's user already; the answers about users are fake. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { encodeMessage, Message } from '../../../src/etcd/protobuf.ts';
 import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
-import { encodeMessage, Message } from '../../../src/etcd-client/protobuf.ts';
 import { MemoryCluster } from '../../support/memory-cluster.ts';
 
 const cluster = new MemoryCluster(['root', 'patroni']);

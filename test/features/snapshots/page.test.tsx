@@ -1,7 +1,7 @@
 /** Backups in the app: restoring a snapshot or single keys, and copies. */
 
 import { describe, expect, test } from 'vitest';
-import type { Operation } from '../../../components/operations.ts';
+import type { AppOperation } from '../../../components/operations.ts';
 import type { AppServices } from '../../../components/services.ts';
 import { WizardError } from '../../../src/base/errors.ts';
 import { expectLoadError, openCluster } from '../../components/cluster-page.ts';
@@ -164,7 +164,7 @@ describe('copies of snapshots', () => {
       const snapshots = { every: '1d', keep: 7, directory: '/var/backups', copies: { to: '/mnt/usb', keep: 30 } };
       return { ...loaded, profile: { ...loaded.profile, snapshots } };
     };
-    const checkOperation = async (_: string, operation: Operation) => {
+    const checkOperation = async (_: string, operation: AppOperation) => {
       if (operation.kind === 'copies' && operation.to === '/mnt/usb') throw new WizardError('usage', 'No such place.');
     };
     const screen = await openCluster({ services: { loadProfile, checkOperation } }, ...toCopies);

@@ -1,6 +1,6 @@
 /** Objects of Kubernetes, as far as their values tell who they are and to whom they belong. Pure. */
 import { isObject } from '../../../base/objects.ts';
-import { Message } from '../../../etcd-client/protobuf.ts';
+import { Message } from '../../../etcd/protobuf.ts';
 
 interface Owner {
   kind: string;

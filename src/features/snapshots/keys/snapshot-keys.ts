@@ -5,7 +5,7 @@ import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { BoltError, BoltFile, type ReadAt } from '../../../etcd/bolt.ts';
 import type { KeyTable, StoredKey } from '../../../etcd/key-folder.ts';
-import { Message } from '../../../etcd-client/protobuf.ts';
+import { Message } from '../../../etcd/protobuf.ts';
 import { explainSnapshotError } from '../file/read.ts';
 
 export interface StoredValue {
