@@ -4,11 +4,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { verifyBoot } from '../../src/engine/prove-boot.ts';
+import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { JOBS } from '../plan/fixtures.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
+
+/** Two jobs, both enabled by a schedule of snapshots. */
+const jobs = JOBS.filter(({ timer }) => timer === SNAPSHOTS).flatMap((job) => [
+  job,
+  { ...job, timer: { ...SNAPSHOTS, unit: 'other' } },
+]);
 
 interface Host {
   init?: 'systemd' | 'openrc';
@@ -30,7 +37,7 @@ async function verify({ init, privilege = 'sudo', prints = '', former }: Host, p
     asked.push(...args);
     return { stdout: prints };
   });
-  const options = { profile: profileOf(profile), state, jobs: JOBS, signal: new AbortController().signal };
+  const options = { profile: profileOf(profile), state, jobs, signal: new AbortController().signal };
   const transports = new Map([['pi2', Object.assign(host, { init, privilege })]]);
   const error = await verifyBoot(options, transports).then(
     () => undefined,
@@ -38,13 +45,13 @@ async function verify({ init, privilege = 'sudo', prints = '', former }: Host, p
   );
   return { asked, error };
 }
-const TIMERS = { snapshots: {}, notify: { to: 'command:/usr/bin/tell' } };
-const [SAVE, TELL] = ['etcd-wizard-snapshot.timer', 'etcd-wizard-notify.timer'];
+const TIMERS = { snapshots: {} };
+const [SAVE, OTHER] = ['etcd-wizard-snapshot.timer', 'other.timer'];
 
 it.each<[string, Host, object, string[]]>([
   ['the service of its member', {}, {}, ['etcd']],
   ['that of OpenRC, which is also what a host prints besides', { init: 'openrc', prints: 'motd\n' }, {}, ['etcd']],
-  ['the timers of systemd', {}, TIMERS, ['etcd', SAVE, TELL]],
+  ['the timers of systemd', {}, TIMERS, ['etcd', SAVE, OTHER]],
   ['no timers under OpenRC, where cron starts them', { init: 'openrc' }, TIMERS, ['etcd']],
   ['an adopted member whose service has our name', { former: 'etcd' }, {}, ['etcd']],
   ['nothing of one whose service has another name', { former: 'etcd3', prints: 'etcd\n' }, {}, []],
@@ -63,10 +70,10 @@ it.each<[string, Host, object, string, string[]]>([
   ],
   [
     'it and a timer',
-    { privilege: 'root', prints: `etcd\n${TELL}\n` },
+    { privilege: 'root', prints: `etcd\n${OTHER}\n` },
     TIMERS,
-    `etcd, ${TELL}`,
-    ['systemctl enable etcd.service', `systemctl enable --now ${TELL}`],
+    `etcd, ${OTHER}`,
+    ['systemctl enable etcd.service', `systemctl enable --now ${OTHER}`],
   ],
 ])('fails with the commands that enable %s', async (_, host, profile, names, commands) => {
   expect((await verify(host, { ...profile })).error).toMatchObject({

@@ -1,48 +1,13 @@
 /** Everything by which hosts work by themselves, as it is written there. After a change: npx vitest run test/hosts/timers.test.ts -u */
-import { expect, it } from 'vitest';
-import type { HostFacts } from '../../src/base/facts.ts';
+import { it } from 'vitest';
 import { renderHostRenewal } from '../../src/ca/vault/host-renewal.ts';
 import type { VaultProfile } from '../../src/ca/vault/identity.ts';
 import type { HostTimerFiles } from '../../src/etcd/host-timers.ts';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
-import { renderHostNotices } from '../../src/features/alerts/host-files.ts';
 import { renderHostSnapshots } from '../../src/features/snapshots/schedule/host-files.ts';
 import type { Profile } from '../../src/profile/schema.ts';
-import { type Files, showFiles } from '../compare-files.ts';
 import { profileOf } from '../etcd/fixtures.ts';
-
-type Changes = Record<string, unknown>;
-type Facts = Pick<HostFacts, 'host' | 'init' | 'package' | 'files'>;
-interface Row {
-  profile?: Changes;
-  facts?: Partial<Facts>;
-  renewal?: Partial<Parameters<typeof renderHostRenewal>[0]>;
-}
-
-const PROGRAMS = ['curl', 'openssl', 'restic', 'ssh'].map((name) => `/usr/bin/${name}`);
-const present = (...paths: string[]): HostFacts['files'] =>
-  Object.fromEntries(
-    paths.map((path) => [path, { path, kind: 'file', mode: 0o755, owner: 'root', group: 'root', size: 1 }]),
-  );
-const DEBIAN: Facts = { host: 'pi1', init: 'systemd', package: { manager: 'apt' }, files: present(...PROGRAMS) };
-const ALPINE: Row = { facts: { init: 'openrc', package: { manager: 'apk' }, files: {} } };
-const GENTOO: Row = { facts: { init: 'openrc', package: { manager: 'none' }, files: {} } };
-
-/** The scripts are the same everywhere: tests run them. */
-const list = ({ files, start }: HostTimerFiles): Files =>
-  new Map([
-    ...files.map(({ path, text, mode }) => {
-      const shown = path.endsWith('.sh') ? `${text.split('\n', 1)[0]}\n…\n` : text.replaceAll(/issues\/\d+/g, '…');
-      return [`${path} ${mode.toString(8)}`, shown] as const;
-    }),
-    ['then', start.map((line) => `$ ${line}\n`).join('')],
-  ]);
-
-async function expectFiles(name: string, write: (row: Row) => Promise<Files> | Files, rows: Record<string, Row>) {
-  const others: Record<string, Files> = {};
-  for (const [title, row] of Object.entries(rows)) others[title] = await write(row);
-  await expect(showFiles(await write({}), others)).toMatchFileSnapshot(`timers-${name}.txt`);
-}
+import { ALPINE, type Changes, DEBIAN, expectFiles, GENTOO, list, present, type Row } from './timer-files.ts';
 
 it('hosts renew their certificates as in the file', async () => {
   const VAULT = {
@@ -64,7 +29,7 @@ it('hosts renew their certificates as in the file', async () => {
       }),
     );
   };
-  await expectFiles('renewal', write, {
+  await expectFiles('timers-renewal.txt', write, {
     'a name and password in a mount of its own': vault({
       ...{
         auth: 'userpass',
@@ -98,7 +63,7 @@ it('hosts save and copy snapshots as in the file', async () => {
     return list(files.pi1 as HostTimerFiles);
   };
   const NAS = copies('ssh://backup@nas.home:2222/srv/etcd', { keep: 5 });
-  await expectFiles('snapshots', write, {
+  await expectFiles('timers-snapshots.txt', write, {
     'other times and another folder': { profile: { snapshots: { every: '6h', keep: 3, directory: '/mnt/my-disk' } } },
     'DNS names, one CA and a program of its own': {
       profile: {
@@ -120,29 +85,6 @@ it('hosts save and copy snapshots as in the file', async () => {
         },
       },
     },
-    Alpine: ALPINE,
-    'another OpenRC': GENTOO,
-  });
-});
-
-it('hosts watch each other and write as in the file', async () => {
-  const to = (text: string, more: Changes = {}): Row => ({ profile: { notify: { to: text, ...more } } });
-  const write = async ({ profile: changes, facts }: Row) => {
-    const profile = profileOf({ ...to('ntfy:https://ntfy.home/etcd').profile, ...changes });
-    const { pi1 } = await renderHostNotices(profile, profile.notify as NonNullable<Profile['notify']>, [
-      { ...DEBIAN, ...facts },
-    ]);
-    return list(pi1 as HostTimerFiles);
-  };
-  await expectFiles('notify', write, {
-    'a room of Matrix': to('matrix:https://matrix.home/!room:home'),
-    'mail by a login': to('mail:me@home.org', { server: 'smtp://mail.home', login: 'etcd@home.org' }),
-    'mail from server to server': to('mail:me@home.org', { server: 'smtp://mail.home:26' }),
-    'mail by TLS': to('mail:me@home.org', { server: 'smtps://mail.home', login: 'etcd' }),
-    'a webhook': to('webhook'),
-    'a command': to('command:/usr/local/bin/tell'),
-    'a log on a disk of its own': { profile: { etcd: { walDir: '/mnt/log/wal' } } },
-    'Debian without programs': { facts: { files: {} } },
     Alpine: ALPINE,
     'another OpenRC': GENTOO,
   });

@@ -1,7 +1,6 @@
 /** When a plan sets up the timers of a host again, and what it says of those that fail. */
 import { expect, it } from 'vitest';
-import { COPIES, NOTIFY, RENEWAL, SNAPSHOTS } from '../../src/etcd/host-timers.ts';
-import { SECRET_FILE } from '../../src/features/alerts/plan.ts';
+import { COPIES, RENEWAL, SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import { findCopyFailure, readCopyResult } from '../../src/features/snapshots/copies/failure.ts';
 import { pickCopySecrets } from '../../src/features/snapshots/copies/plan.ts';
 import { DAY, NOW } from './fixtures.ts';
@@ -24,13 +23,6 @@ const OK = `ok ${SECONDS} It works.\n`;
 const wanted = { pi1: { files: ['/a', '/b'].map((path) => ({ path, text: 'x', mode: 0o600 })), start: ['start'] } };
 const WRITTEN = [file('pi1', '/a', 'x'), file('pi1', '/b', 'x')];
 const changed = file('pi1', '/b', 'y');
-const NOTICES: Scenes[string] = [
-  running({ notify: { to: 'ntfy:https://ntfy.sh/homelab' } }),
-  given({ hostNotices: wanted }),
-  ...WRITTEN,
-  file('pi1', NOTIFY.result, OK),
-  file('pi1', SECRET_FILE, undefined, { sha256: 'old' }),
-];
 const saving = (snapshots: object, ...more: Change[]): Scenes[string] => [
   running({ snapshots }),
   given({ hostSnapshots: wanted }),
@@ -45,14 +37,6 @@ const copied = (text: string) =>
 it('a plan sets timers up again where they differ, and warns of those that fail', () =>
   checkScenes(
     {
-      'messages are set up': NOTICES,
-      'the user gives the same secret': [...NOTICES, given({ notifySecret: 'old' })],
-      'the user gives another': [...NOTICES, given({ notifySecret: 'new' })],
-      'the secret is gone': [...NOTICES, gone('pi1', SECRET_FILE)],
-      'a file of the messages differs': [...NOTICES, changed],
-      'their setup has failed': [...NOTICES, file('pi1', NOTIFY.result, `unready ${SECONDS} No route.`)],
-      'they have failed since': [...NOTICES, file('pi1', NOTIFY.result, `failed ${SECONDS} No route.`)],
-      'their timer has not run for a day': [...NOTICES, given({ now: NOW + DAY })],
       'a file of the snapshots differs': saving({}, changed),
       'it differs in a renewal': saving({}, changed, allowing({ renews: 'due' })),
       'their setup was interrupted': saving({}, gone('pi1', SNAPSHOTS.result)),

@@ -2,10 +2,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { forgetKnown, hideKnown } from '../../../src/base/secrets/known.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
-import type { HostTimerFiles } from '../../../src/etcd/host-timers.ts';
 import { COPIES } from '../../../src/etcd/host-timers.ts';
-import { setUpHostNotices } from '../../../src/features/alerts/job.ts';
-import { SECRET_FILE } from '../../../src/features/alerts/plan.ts';
 import { setUpHostRenewal } from '../../../src/features/certs/host-renewal/job.ts';
 import { COPY_FILE } from '../../../src/features/snapshots/copies/plan.ts';
 import { setUpHostSnapshots } from '../../../src/features/snapshots/schedule/job.ts';
@@ -13,63 +10,9 @@ import BOOT from '../../../src/hosts/scripts/boot.sh';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';
+import { setUp } from './set-up-job.ts';
 
 afterEach(forgetKnown);
-
-/** Text by path. */
-type Files = Record<string, string>;
-
-/** Sets up the first host, or several at once. @param hosts their files */
-async function setUp(
-  work: (context: ApplyContext, action: never) => Promise<void>,
-  hosts: Record<string, Files>,
-  more: Partial<ApplyContext> = {},
-  names = ['pi1'],
-) {
-  const installed: Files = {};
-  let copying = 0;
-  let most = 0;
-  const connect = (host: string, files: Files) =>
-    fakeTransport(host, async (script, { args = [], input }) => {
-      if (script === BOOT) installed[host] = String(input);
-      const isCopy = script.includes('copy.sh begin');
-      if (isCopy) most = Math.max(most, ++copying);
-      await new Promise(setImmediate);
-      if (isCopy) copying--;
-      const stdout = script.startsWith('cat --') ? files[args[0] ?? ''] : '';
-      return { code: stdout === undefined ? 1 : 0, stdout };
-    });
-  const context: Partial<ApplyContext> = {
-    profile: profileOf({
-      snapshots: { every: '1d', copies: { to: '/mnt/usb' } },
-      notify: { to: 'ntfy:https://ntfy.example/a' },
-    }),
-    transports: new Map(Object.entries(hosts).map(([host, files]) => [host, connect(host, files)])),
-    touched: new Set(),
-    emit: () => undefined,
-    signal: new AbortController().signal,
-    ...more,
-  };
-  const files: HostTimerFiles = { files: [{ path: COPY_FILE, text: '', mode: 0o755 }], start: [] };
-  await Promise.all(names.map((host) => work(context as ApplyContext, { host, ...files } as never)));
-  return { installed, most, touched: [...(context.touched ?? [])] };
-}
-
-it.each<[string, Record<string, Files>, given: string | undefined, used: string]>([
-  ['its own', { pi1: { [SECRET_FILE]: 'tk_own' }, pi2: { [SECRET_FILE]: 'tk_other' } }, undefined, 'tk_own'],
-  ['another host’s if it has none', { pi1: {}, pi2: {}, pi3: { [SECRET_FILE]: 'tk_third' } }, undefined, 'tk_third'],
-  [
-    'the next one if a host has more than one line',
-    { pi1: {}, pi2: { [SECRET_FILE]: 'tk_a\ntk_b' }, pi3: { [SECRET_FILE]: 'tk_third' } },
-    undefined,
-    'tk_third',
-  ],
-  ['the one that the user gives', { pi1: { [SECRET_FILE]: 'tk_own' } }, 'tk_given', 'tk_given'],
-])('a host sends messages with %s as its token', async (_which, hosts, notifySecret, used) => {
-  const { installed } = await setUp(setUpHostNotices, hosts, { notifySecret });
-  expect(Object.keys(installed)).toEqual(['pi1']);
-  expect(installed.pi1?.match(/tk_\w+/g)).toEqual([used]);
-});
 
 it('a host without secrets for copies gets the valid ones of another host, in a folder for root alone', async () => {
   const secrets = { password: 'pw-1234', s3: 'id-1234\nkey-1234\n', known_hosts: '@cert-authority * damaged-1234\n' };
@@ -101,7 +44,6 @@ it('copies to a disk fail only if every host reports that it has none', async ()
 
 it.each([
   ['renewal', 'renew.sh', setUpHostRenewal, ['systemctl enable --now a.timer']],
-  ['messages', 'watch.sh', setUpHostNotices, ['rc-service crond start']],
   ['snapshots', 'save.sh', setUpHostSnapshots, []],
   ['copies', 'copy.sh', setUpHostSnapshots, []],
 ])('a host whose first run for %s fails names the last line of %s', async (_, failing, work, start) => {
@@ -116,7 +58,6 @@ it.each([
   const context = {
     profile: profileOf({ snapshots: { every: '1d', copies: { to: '/mnt/usb' } } }),
     source: { getHostLogin: async () => 'the-login' },
-    notifySecret: '',
     copySecrets: { password: '' },
     transports: new Map([['pi1', host]]),
     touched: new Set(),

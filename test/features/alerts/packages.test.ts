@@ -1,9 +1,9 @@
 /** The packages that the hosts' timers need are a step of the plan. */
 import { expect, it } from 'vitest';
-import { renderHostNotices } from '../../src/features/alerts/host-files.ts';
-import { renderHostSnapshots } from '../../src/features/snapshots/schedule/host-files.ts';
-import { planCluster } from '../../src/plan/plan.ts';
-import { factsOf, healthyWorld, rootFile } from './fixtures.ts';
+import { renderHostNotices } from '../../../src/features/alerts/host-files.ts';
+import { renderHostSnapshots } from '../../../src/features/snapshots/schedule/host-files.ts';
+import { planCluster } from '../../../src/plan/plan.ts';
+import { factsOf, healthyWorld, rootFile } from '../../plan/fixtures.ts';
 
 it('installs all missing tools of a host in one step before its timers', async () => {
   const world = healthyWorld({

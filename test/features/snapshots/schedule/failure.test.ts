@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findSnapshotFailure, readHostSnapshot } from '../../src/features/snapshots/schedule/failure.ts';
+import { findSnapshotFailure, readHostSnapshot } from '../../../../src/features/snapshots/schedule/failure.ts';
 
 const NOW = Date.UTC(2026, 11, 20, 12);
 const ago = (hours: number) => NOW / 1000 - hours * 3600;

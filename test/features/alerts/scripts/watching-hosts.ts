@@ -2,12 +2,12 @@
 import { chmod, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, expect } from 'vitest';
-import { NOTIFY } from '../../src/etcd/host-timers.ts';
-import { renderHostNotices } from '../../src/features/alerts/host-files.ts';
-import { WATCH_SCRIPT } from '../../src/features/alerts/scripts/watch.ts';
-import { parseProfile } from '../../src/profile/parse.ts';
-import { run } from '../setup/process.ts';
-import { temporary } from './shells.ts';
+import { NOTIFY } from '../../../../src/etcd/host-timers.ts';
+import { renderHostNotices } from '../../../../src/features/alerts/host-files.ts';
+import { WATCH_SCRIPT } from '../../../../src/features/alerts/scripts/watch.ts';
+import { parseProfile } from '../../../../src/profile/parse.ts';
+import { temporary } from '../../../hosts/shells.ts';
+import { run } from '../../../setup/process.ts';
 
 const world = temporary();
 export const at = (...parts: string[]) => join(world, ...parts);

@@ -1,8 +1,8 @@
 /** The script by which hosts watch each other, run for three hosts under each shell of this machine, with fakes of curl and openssl. */
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { run } from '../setup/process.ts';
-import { shells } from './shells.ts';
+import { shells } from '../../../hosts/shells.ts';
+import { run } from '../../../setup/process.ts';
 import { addressOf, at, down, HOSTS, readSent, readTitles, setUp, up, watch } from './watching-hosts.ts';
 
 describe.each(shells())('hosts with $name', ({ use }) => {

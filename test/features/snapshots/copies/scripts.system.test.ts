@@ -4,15 +4,15 @@ import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs
 import { userInfo } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
-import { readCopyResult } from '../../src/features/snapshots/copies/failure.ts';
-import { COPY_SCRIPT, READ_COPIES } from '../../src/features/snapshots/copies/scripts.ts';
-import { describeCopies } from '../../src/features/snapshots/schedule/host-files.ts';
-import { findMoto, startMoto } from '../setup/moto.ts';
-import { run, start } from '../setup/process.ts';
-import { findRestic } from '../setup/restic.ts';
-import { shells, temporary } from './shells.ts';
-import { freePort, MISSING, makeKey, type Sshd, startSshd, stopAll } from './sshd.ts';
+import { SNAPSHOTS } from '../../../../src/etcd/host-timers.ts';
+import { readCopyResult } from '../../../../src/features/snapshots/copies/failure.ts';
+import { COPY_SCRIPT, READ_COPIES } from '../../../../src/features/snapshots/copies/scripts.ts';
+import { describeCopies } from '../../../../src/features/snapshots/schedule/host-files.ts';
+import { shells, temporary } from '../../../hosts/shells.ts';
+import { freePort, MISSING, makeKey, type Sshd, startSshd, stopAll } from '../../../hosts/sshd.ts';
+import { findMoto, startMoto } from '../../../setup/moto.ts';
+import { run, start } from '../../../setup/process.ts';
+import { findRestic } from '../../../setup/restic.ts';
 
 const versions = await Promise.all(
   (['bookworm', 'trixie'] as const).map(async (name) => [name, await findRestic(name)] as const),

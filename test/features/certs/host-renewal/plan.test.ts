@@ -1,8 +1,8 @@
 /** Hosts that renew their certificates by themselves. */
 import { describe, expect, it } from 'vitest';
-import { LOGIN_FILE } from '../../src/features/certs/host-renewal/plan.ts';
-import { planCluster } from '../../src/plan/plan.ts';
-import { factsOf, healthyWorld, rootFile, type World } from './fixtures.ts';
+import { LOGIN_FILE } from '../../../../src/features/certs/host-renewal/plan.ts';
+import { planCluster } from '../../../../src/plan/plan.ts';
+import { factsOf, healthyWorld, rootFile, type World } from '../../../plan/fixtures.ts';
 
 const SETTINGS = '/etc/etcd-wizard/renewal/settings';
 const LAST = '/etc/etcd-wizard/renewal/last';

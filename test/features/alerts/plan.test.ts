@@ -1,14 +1,14 @@
 /** Hosts that write to the owner when the cluster needs help. */
 import { describe, expect, it } from 'vitest';
-import { sha256 } from '../../src/base/sha256.ts';
-import { NOTIFY } from '../../src/etcd/host-timers.ts';
-import { readNotifySettings } from '../../src/features/adopt/timer-settings.ts';
-import { renderHostNotices } from '../../src/features/alerts/host-files.ts';
-import { SECRET_FILE } from '../../src/features/alerts/plan.ts';
-import { planUninstall } from '../../src/features/uninstall/plan.ts';
-import { planCluster } from '../../src/plan/plan.ts';
-import type { ActionOf } from '../../src/plan/types.ts';
-import { factsOf, healthyWorld, NOW, rootFile, type World } from './fixtures.ts';
+import { sha256 } from '../../../src/base/sha256.ts';
+import { NOTIFY } from '../../../src/etcd/host-timers.ts';
+import { readNotifySettings } from '../../../src/features/adopt/timer-settings.ts';
+import { renderHostNotices } from '../../../src/features/alerts/host-files.ts';
+import { SECRET_FILE } from '../../../src/features/alerts/plan.ts';
+import { planUninstall } from '../../../src/features/uninstall/plan.ts';
+import { planCluster } from '../../../src/plan/plan.ts';
+import type { ActionOf } from '../../../src/plan/types.ts';
+import { factsOf, healthyWorld, NOW, rootFile, type World } from '../../plan/fixtures.ts';
 
 const notify = { to: 'ntfy:https://ntfy.sh/homelab', language: 'en' as const };
 const SECRET = sha256('tk_1');

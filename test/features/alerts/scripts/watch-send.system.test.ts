@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { run } from '../setup/process.ts';
+import { run } from '../../../setup/process.ts';
 import { at, setUp } from './watching-hosts.ts';
 
 const hasPrograms = (await run('sh', ['-c', 'command -v curl && command -v openssl'])).code === 0;
