@@ -4,27 +4,17 @@ import { expect, it } from 'vitest';
 import { CATALOGUE } from '../../src/doctor/catalogue.ts';
 import { diagnose } from '../../src/doctor/diagnose.ts';
 import { withReleasedIds } from '../../src/doctor/report/released-ids.ts';
-import { broken } from '../doctor/rules/break.ts';
-import { FAULTS } from '../doctor/rules/faults.ts';
+import { FAMILIES } from '../doctor/cases/families.ts';
+import { broken } from '../doctor/clusters/break.ts';
 import { Home } from '../support/home.ts';
-import '../doctor/rules/faults-files.ts';
-import '../doctor/rules/faults-cluster.ts';
-import '../doctor/rules/faults-members.ts';
-import '../doctor/rules/faults-container.ts';
-import '../doctor/rules/faults-host.ts';
-import { CERTIFICATES, FILES } from '../doctor/rules/pairs-files.ts';
-import { ANSWERS, HOSTS, MEMBERSHIP, NAMES, SETTINGS, UNITS } from '../doctor/rules/pairs-members.ts';
 
 type Report = Record<'findings' | 'harmless', { id: string; certainty: string; variant?: string }[]>;
 
 const home = new Home();
 
-const CLUSTERS = [
-  ...FAULTS,
-  ...[CERTIFICATES, FILES, ANSWERS, HOSTS, MEMBERSHIP, NAMES, SETTINGS, UNITS]
-    .flat()
-    .map(([, title, change, shape]) => ({ title, break: change, shape })),
-];
+const CLUSTERS = Object.values(FAMILIES)
+  .flat()
+  .map(([, title, change, shape]) => ({ title, break: change, shape }));
 
 async function explain(input: string): Promise<Report> {
   const { stdout } = await home.run(['doctor', '--explain', '-', '--json'], { input });

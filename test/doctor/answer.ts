@@ -26,6 +26,8 @@ export interface Answer {
   gather: readonly string[];
   /** The full report, as `doctor --explain --verbose` prints it. */
   screen: string;
+  /** What was read from pasted commands and their output, as JSON. */
+  facts: string;
 }
 
 type Explained = ReturnType<typeof explainText>;
@@ -63,6 +65,7 @@ export function toAnswer(explained: Explained): Answer {
     next: suggestCommands(evidence, []).join('\n'),
     unknown: unknown.lines,
     gather: unknown.gather,
+    facts: JSON.stringify(evidence.printed ?? []),
     get screen() {
       return print(buildReport(explained));
     },

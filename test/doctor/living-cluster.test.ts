@@ -7,8 +7,8 @@ import type { Evidence, MemberEvidence } from '../../src/doctor/evidence.ts';
 import { parseLine } from '../../src/doctor/log/read.ts';
 import { buildReportSections } from '../../src/doctor/report/render.ts';
 import { formatDiagnosis } from '../../src/frontends/doctor-text.ts';
-import { addMembers, type Break, broken, down, failDials } from './rules/break.ts';
-import { MEMBERS, NOW } from './rules/cluster.ts';
+import { addMembers, type Break, broken, down, failDials } from './clusters/break.ts';
+import { MEMBERS, NOW } from './clusters/healthy.ts';
 
 const LOST =
   /(?:majority|quorum) (?:is )?lost|lost (?:its|their|the) (?:majority|quorum)|half of the members|no leader/i;

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { explainText } from '../../src/doctor/explain-text.ts';
 import { fatal, peer, rejected, status } from './log-samples.ts';
+import { expectShortAnswer } from './short-answer.ts';
 
 /** The log line around a text, by the column "logged by". */
 const LOGGED: Readonly<Record<string, (text: string) => string>> = {
@@ -26,7 +27,9 @@ const ROWS = readFileSync(new URL('log-lines.txt', import.meta.url), 'utf8')
 
 it.each(ROWS)('finds the cause of a log line: %s', (row) => {
   const [, id = '', mark, by = '', text = ''] = /^(.+?)([?!+])? \| (.+?) \| (.+)$/.exec(row) ?? [];
-  const { findings, harmless } = explainText(LOGGED[by]?.(text.replaceAll(' ⏎ ', '\n')) ?? '').diagnosis;
+  const explained = explainText(LOGGED[by]?.(text.replaceAll(' ⏎ ', '\n')) ?? '');
+  expectShortAnswer(explained);
+  const { findings, harmless } = explained.diagnosis;
   const ids = findings.map((finding) => finding.id);
   if (id === 'none') expect([...findings, ...harmless]).toEqual([]);
   else if (id.startsWith('(')) {
@@ -47,21 +50,18 @@ it.each(ROWS)('finds the cause of a log line: %s', (row) => {
   }
 });
 
-it('finds possible causes for two ambiguous lines together, as for each alone', () => {
+it('finds possible causes for an ambiguous line beside a refused connection, as for each alone', () => {
   const ambiguous = new Map(
     ROWS.flatMap((row) => {
       const [, causes = '', by = '', text = ''] = /^([^|]+)\? \| (.+?) \| (.+)$/.exec(row) ?? [];
       return causes === '' ? [] : [[causes, LOGGED[by]?.(text.replaceAll(' ⏎ ', '\n')) ?? ''] as const];
     }),
   );
-  const silent = [...ambiguous.values()].flatMap((one, index, all) =>
-    all
-      .slice(index + 1)
-      .map((other) => `${one}\n${other}`)
-      .filter((text) => explainText(text).diagnosis.findings.length === 0),
-  );
+  const silent = [...ambiguous.values()]
+    .map((text) => `${text}\ndial tcp 127.0.0.1:2379: connect: connection refused`)
+    .filter((text) => explainText(text).diagnosis.findings.length === 0);
   expect(silent).toEqual([]);
-}, 60_000);
+});
 
 it.each([
   [

@@ -6,8 +6,8 @@ import { buildMatrices, countFailures, type Matrix } from '../../src/doctor/repo
 import type { Finding } from '../../src/doctor/types.ts';
 import { OID } from '../../src/pki/oids.ts';
 import type { CertificateInfo } from '../../src/pki/types.ts';
-import { type Break, broken, redial, replaceCertificate } from './rules/break.ts';
-import { equip, NOW } from './rules/cluster.ts';
+import { type Break, broken, redial, replaceCertificate } from './clusters/break.ts';
+import { equip, NOW } from './clusters/healthy.ts';
 
 const LEAF = { dnsNames: [], ipAddresses: ['10.0.0.1'] } as unknown as CertificateInfo;
 const dial = (from: string, to: string, more: Partial<DialEvidence> = {}): DialEvidence => ({

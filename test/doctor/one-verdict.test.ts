@@ -7,8 +7,8 @@ import { findListed } from '../../src/etcd/members.ts';
 import { evaluateHealth } from '../../src/health/evaluate.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { factsOf, healthyWorld, stopMember } from '../plan/fixtures.ts';
-import { broken, down, redial, replaceCertificate } from './rules/break.ts';
-import { DAY, MEMBERS, NOW } from './rules/cluster.ts';
+import { broken, down, redial, replaceCertificate } from './clusters/break.ts';
+import { DAY, MEMBERS, NOW } from './clusters/healthy.ts';
 
 interface State {
   /** Milliseconds that each host's clock differs from this computer's, in the members' order. */

@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { dropOutdatedLines } from '../../src/doctor/engine/outdated-lines.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../../src/doctor/evidence.ts';
-import { down } from './rules/break.ts';
-import { healthy, NOW } from './rules/cluster.ts';
+import { down } from './clusters/break.ts';
+import { healthy, NOW } from './clusters/healthy.ts';
 
 type Alter = (pi1: MemberEvidence, evidence: Evidence) => void;
 type Row = [what: string, limit: number, line: Partial<LogLine>, alter?: Alter];

@@ -1,88 +1,9 @@
-/** The default answer, for every pasted report, log line and measured fault of the other tests. */
-import { readFileSync } from 'node:fs';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { diagnoseEvidence, type Inspection } from '../../src/commands/doctor/diagnosis.ts';
-import { dropProfileCommands, fillProfileName } from '../../src/commands/doctor/report.ts';
-import { CATALOGUE } from '../../src/doctor/catalogue.ts';
+import { describe, expect, it } from 'vitest';
 import { EMPTY_EVIDENCE } from '../../src/doctor/diagnose-symptom.ts';
-import type { Evidence } from '../../src/doctor/evidence.ts';
 import { explainText } from '../../src/doctor/explain-text.ts';
 import { suggestNextSteps } from '../../src/doctor/report/next-step.ts';
-import { buildReportSections } from '../../src/doctor/report/render.ts';
 import type { ClientSummary, Finding } from '../../src/doctor/types.ts';
-import { formatDiagnosis } from '../../src/frontends/doctor-text.ts';
-import { FAMILIES } from './cases/families.ts';
-import { breakLines, readTextCases } from './cases/text-cases.ts';
-import { broken } from './rules/break.ts';
-import { FAULTS } from './rules/faults.ts';
-import './rules/faults-files.ts';
-import './rules/faults-cluster.ts';
-import './rules/faults-members.ts';
-import './rules/faults-container.ts';
-import './rules/faults-host.ts';
-
-/** As in a terminal of 80 columns. */
-function print({ evidence, diagnosis }: Inspection, full = false): string {
-  const next = evidence.door === 'lines' ? suggestNextSteps({ evidence, diagnosis }, []) : [];
-  const named = evidence.door === 'profile' ? fillProfileName(diagnosis, 'lab') : dropProfileCommands(diagnosis);
-  const sections = buildReportSections({
-    evidence,
-    diagnosis: named,
-    catalogue: CATALOGUE,
-    full,
-    next,
-    environment: {},
-  });
-  return formatDiagnosis(sections, [], 79).join('\n');
-}
-
-describe('every answer', () => {
-  const answers: (Inspection & { text: string })[] = [];
-  const listTexts = (isWrong: (answer: (typeof answers)[number]) => boolean) =>
-    answers.filter(isWrong).map(({ text }) => text);
-  const unwrap = (text: string) => text.replace(/\s+/g, '');
-
-  beforeAll(async () => {
-    const logLines = readFileSync(new URL('log-lines.txt', import.meta.url), 'utf8').matchAll(
-      /^[^#\n]+? \| .+? \| (.+)/gm,
-    );
-    const pastes = [
-      ...FAMILIES.flatMap(readTextCases).map(({ text }) => text),
-      ...[...logLines].map(([, text = '']) => breakLines(text)),
-    ];
-    const all = pastes.map((text) => explainText(text));
-    for (const fault of FAULTS)
-      all.push(diagnoseEvidence(await broken(fault.break, { name: 'self-made', ...fault.shape })));
-    answers.push(...all.map((each) => ({ ...each, text: print(each) })));
-  }, 120_000);
-
-  it('has at most 8 lines and about 70 words', () => {
-    expect(answers.length).toBeGreaterThan(1000);
-    expect(listTexts(({ text }) => text.split('\n').length > 8 || text.split(/\s+/).length > 80)).toEqual([]);
-  });
-
-  it('has a fix or a next step', () => {
-    expect(listTexts(({ text }) => !/^ {2}(?:Fix|Next): |^ {4}etcd-wizard doctor/m.test(text))).toEqual([]);
-  });
-
-  it('has no advice for containers on a host without one', () => {
-    const isOnHosts = ({ door, members }: Evidence) =>
-      door === 'profile' && members.every(({ container, manager }) => !container && manager?.kind === 'systemd');
-    const advice = /Fix:.*\b(?:container|in Kubernetes|compose)\b/is;
-    expect(listTexts(({ text, evidence }) => isOnHosts(evidence) && advice.test(text))).toEqual([]);
-  });
-
-  it('shows a step that can lose data only with all other steps', () => {
-    const harmful =
-      /member remove|snapshot restore|kubeadm reset|--cluster-reset|\bmv |\bmove (?!no ).{0,60} (?:away|aside)\b/i;
-    const isPartial = ({ text, diagnosis }: (typeof answers)[number]): boolean => {
-      const [first] = dropProfileCommands(diagnosis).findings;
-      const fix = /Fix: (?!You may have to).*/s.exec(text)?.[0].replace(/\s+/g, ' ') ?? '';
-      return harmful.test(fix) && !first?.fix.words.every((each) => unwrap(text).includes(unwrap(each)));
-    };
-    expect(listTexts(isPartial)).toEqual([]);
-  });
-});
+import { printAnswer } from './short-answer.ts';
 
 it.each([
   [
@@ -125,7 +46,7 @@ describe('the answer for a client', () => {
     },
   };
   const show = (findings: Finding[], assumptions: string[], full = false) =>
-    print(
+    printAnswer(
       {
         evidence: { ...EMPTY_EVIDENCE, door: 'endpoints' },
         diagnosis: {

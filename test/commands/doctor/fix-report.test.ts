@@ -5,7 +5,7 @@ import { diagnoseEvidence, type Inspection } from '../../../src/commands/doctor/
 import { type FixTarget, fixAndReport } from '../../../src/commands/doctor/fix.ts';
 import type { Finding } from '../../../src/doctor/types.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
-import { broken, down, redial } from '../../doctor/rules/break.ts';
+import { broken, down, redial } from '../../doctor/clusters/break.ts';
 
 const healthy = await broken(() => {});
 const stopped = await broken(({ evidence, pi2 }) => down(evidence, pi2));

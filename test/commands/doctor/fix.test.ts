@@ -5,7 +5,7 @@ import type { Evidence } from '../../../src/doctor/evidence.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import type { Finding } from '../../../src/doctor/types.ts';
 import type { Fix } from '../../../src/features/replay/repair.ts';
-import { broken, down } from '../../doctor/rules/break.ts';
+import { broken, down } from '../../doctor/clusters/break.ts';
 
 const DROP_IN = '/etc/systemd/system/etcd.service.d/local.conf';
 

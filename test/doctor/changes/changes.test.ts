@@ -10,8 +10,8 @@ import { listFactQuestions } from '../../../src/plan/questions.ts';
 import { describeSettings } from '../../../src/state/describe-host.ts';
 import type { HealthyCluster } from '../../../src/state/last-healthy.ts';
 import { healthyWorld } from '../../plan/fixtures.ts';
-import { broken, down, set } from '../rules/break.ts';
-import { NOW } from '../rules/cluster.ts';
+import { broken, down, set } from '../clusters/break.ts';
+import { NOW } from '../clusters/healthy.ts';
 
 const MINUTE = 60_000;
 const CONF = '/etc/etcd/etcd.conf';

@@ -5,7 +5,7 @@ import { diagnose } from '../../../src/doctor/diagnose.ts';
 import type { Evidence } from '../../../src/doctor/evidence.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import { listPages } from '../../../src/doctor/fix/select.ts';
-import { addMembers, broken, down } from '../rules/break.ts';
+import { addMembers, broken, down } from '../clusters/break.ts';
 
 const toLog = (error: string): string =>
   JSON.stringify({ level: 'fatal', ts: '2026-03-01T10:00:00.000Z', msg: 'discovery failed', error });

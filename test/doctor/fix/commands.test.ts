@@ -6,8 +6,8 @@ import { diagnose } from '../../../src/doctor/diagnose.ts';
 import { TRY_MANAGER } from '../../../src/doctor/evidence.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
 import { describePlaceholders, isComplete } from '../../../src/doctor/report/placeholders.ts';
-import { broken, down } from '../rules/break.ts';
-import { healthy } from '../rules/cluster.ts';
+import { broken, down } from '../clusters/break.ts';
+import { healthy } from '../clusters/healthy.ts';
 
 describe('commands of a finding', () => {
   it('have the quoted data directory, user and members of the cluster', async () => {

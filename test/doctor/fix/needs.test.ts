@@ -7,7 +7,7 @@ import type { Evidence, ManagerKind, MemberEvidence } from '../../../src/doctor/
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import { judgeSituation } from '../../../src/doctor/fix/needs.ts';
 import { selectFix } from '../../../src/doctor/fix/select.ts';
-import { broken, down } from '../rules/break.ts';
+import { broken, down } from '../clusters/break.ts';
 
 const MANAGERS: readonly (ManagerKind | undefined)[] = [
   undefined,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { listMovedPeers } from '../../../src/doctor/gather/index.ts';
-import { healthy } from '../rules/cluster.ts';
+import { healthy } from '../clusters/healthy.ts';
 
 it('dials the peer URL of the member list, not that of settings that etcd ignores', async () => {
   const { members } = (await healthy()).evidence;

@@ -11,7 +11,7 @@ import { formatDiagnosis } from '../../../src/frontends/doctor-text.ts';
 import { Home } from '../../support/home.ts';
 import { rejected, report, zap } from '../answer.ts';
 import { writeBriefly } from '../brief.ts';
-import { type Break, broken, down, put, replaceCertificate } from '../rules/break.ts';
+import { type Break, broken, down, put, replaceCertificate } from '../clusters/break.ts';
 
 const home = new Home();
 /** What `doctor --explain` prints. */

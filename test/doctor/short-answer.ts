@@ -1,0 +1,46 @@
+/** The rules that every default answer follows. */
+import { expect } from 'vitest';
+import type { Inspection } from '../../src/commands/doctor/diagnosis.ts';
+import { dropProfileCommands, fillProfileName } from '../../src/commands/doctor/report.ts';
+import { CATALOGUE } from '../../src/doctor/catalogue.ts';
+import { suggestNextSteps } from '../../src/doctor/report/next-step.ts';
+import { buildReportSections } from '../../src/doctor/report/render.ts';
+import { formatDiagnosis } from '../../src/frontends/doctor-text.ts';
+
+const CONTAINER_ADVICE = /Fix:.*\b(?:container|in Kubernetes|compose)\b/is;
+const HARMFUL_STEP =
+  /member remove|snapshot restore|kubeadm reset|--cluster-reset|\bmv |\bmove (?!no ).{0,60} (?:away|aside)\b/i;
+
+const unwrap = (text: string): string => text.replace(/\s+/g, '');
+
+/** As in a terminal of 80 columns. */
+export function printAnswer({ evidence, diagnosis }: Inspection, full = false): string {
+  const next = evidence.door === 'lines' ? suggestNextSteps({ evidence, diagnosis }, []) : [];
+  const named = evidence.door === 'profile' ? fillProfileName(diagnosis, 'lab') : dropProfileCommands(diagnosis);
+  const sections = buildReportSections({
+    evidence,
+    diagnosis: named,
+    catalogue: CATALOGUE,
+    full,
+    next,
+    environment: {},
+  });
+  return formatDiagnosis(sections, [], 79).join('\n');
+}
+
+/** It is short, says what to do, fits the host, and shows a step that can lose data only with all other steps. */
+export function expectShortAnswer(inspection: Inspection): void {
+  const { door, members } = inspection.evidence;
+  const text = printAnswer(inspection);
+  expect(text.split('\n').length, text).toBeLessThanOrEqual(8);
+  expect(text.split(/\s+/).length, text).toBeLessThanOrEqual(80);
+  expect(text).toMatch(/^ {2}(?:Fix|Next): |^ {4}etcd-wizard doctor/m);
+
+  const isOnHosts = members.every(({ container, manager }) => !container && manager?.kind === 'systemd');
+  if (door === 'profile' && isOnHosts) expect(text).not.toMatch(CONTAINER_ADVICE);
+
+  const fix = /Fix: (?!You may have to).*/s.exec(text)?.[0].replace(/\s+/g, ' ') ?? '';
+  if (!HARMFUL_STEP.test(fix)) return;
+  const [first] = dropProfileCommands(inspection.diagnosis).findings;
+  for (const step of first?.fix.words ?? []) expect(unwrap(text)).toContain(unwrap(step));
+}
