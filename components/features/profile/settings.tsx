@@ -27,7 +27,7 @@ export function Settings({ name, services, prompts, onChange, onBack }: Settings
     saveDraft: async () => {},
     saveProfile: async () => '',
     loadWizardContext: async () => ({ ...(await services.loadWizardContext()), takenNames: [], fixed: FIXED }),
-    // The hosts are known; the plan looks at them.
+    // The hosts are known; the plan inspects them.
     probeHost: () => new Promise(() => {}),
     checkDownload: async () => ({ problem: '' }),
   };

@@ -1,4 +1,4 @@
-/** Asks where the hosts copy their snapshots to, out of the house. */
+/** Asks where the hosts keep off-cluster copies of their snapshots. */
 import type { ReactNode } from 'react';
 import { t } from '../../../src/base/language.ts';
 import type { OperationPageProps } from '../../feature.ts';

@@ -1,4 +1,4 @@
-/** The judgement with all causes, apart from the inspection: these tables load while the hosts answer. */
+/** Diagnoses with all causes. Separate from the inspection, so that these tables load while the hosts answer. */
 import { CATALOGUE } from '../../doctor/catalogue.ts';
 import { explainByChanges } from '../../doctor/changes/explain.ts';
 import { diagnose } from '../../doctor/diagnose.ts';

@@ -72,7 +72,7 @@ export async function fixAndReport(
   if (!io.flags.json) await printReport(io, { evidence: first.evidence, diagnosis: before, next: [] });
   const { now, runs } = await applyFixes(patient, first, {
     onRun: () => (io.flags.json ? undefined : io.out('')),
-    // Inspects again all the same: the new findings say more than the failed step.
+    // Inspects again anyway: the new findings say more than the failed step.
     onFailure: (error) => io.err(cleanLine([error.message, error.why].filter(Boolean).join(' '))),
   });
   return reportFixes(io, before, now.evidence, named(now.diagnosis), runs > 0);

@@ -68,7 +68,7 @@ const buildTestEntry = (tools: MenuTools, context: GuideContext): PlainMenuEntry
   ...buildGuideEntry(tools, () => startGuide(tools.services.doctor, context)),
 });
 
-/** Answers a pasted text, or goes on to the guide. */
+/** Answers a pasted text, or continues with the guide. */
 function buildPasteEntry(tools: MenuTools): Pick<PlainMenuEntry, 'run' | 'menu'> {
   const { doctor } = tools.services;
   let next: Menu | undefined;

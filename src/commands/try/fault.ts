@@ -1,4 +1,4 @@
-/** `try --fault`: injects a fault into the embedded cluster, to practise diagnosis safely. */
+/** `try --fault`: injects a fault into the embedded cluster, to practice diagnosis safely. */
 
 import { once } from 'node:events';
 import { EXIT, WizardError } from '../../base/errors.ts';

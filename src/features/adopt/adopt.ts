@@ -165,7 +165,7 @@ function findRunning(connected: readonly Connected[], { name, peerUrls }: EtcdMe
 }
 
 /**
- * A client certificate for this machine: issued by the CA, with a key as the profile will have it, else one that lies on a member.
+ * A client certificate for this machine: issued by the CA, with a key as the profile will have it, else one found on a member.
  * @param unread sentences about hosts that could not be searched
  * @throws AdoptionError without either
  */

@@ -151,7 +151,7 @@ function assertNamesFit(all: readonly FailedMember[]): void {
   if (problems.length > 0) throw new AdoptionError(problems);
 }
 
-/** @param folder where the CAs' certificates will lie on this machine */
+/** @param folder where the CAs' certificates will be stored on this machine */
 export const nameProfile = (file: ProfileFile, name: string, folder: string): ProfileFile => ({
   ...file,
   name,

@@ -1,4 +1,4 @@
-/** Certificates, keys and CAs of a running member: where they may lie. Pure. */
+/** Certificates, keys and CAs of a running member: their possible paths. Pure. */
 import { posix } from 'node:path';
 import type { FileFact } from '../../base/facts.ts';
 import { type Certificate, parseCertificates } from '../../pki/certificate.ts';

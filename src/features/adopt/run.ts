@@ -1,4 +1,4 @@
-/** `adopt`: reads a running cluster into a saved profile, and says what a replay would change. */
+/** `adopt`: reads a running cluster into a saved profile, and reports what a replay would change. */
 
 import type { RunningCluster } from '../../../components/services.ts';
 import { cleanLine } from '../../base/clean.ts';

@@ -26,7 +26,7 @@ export interface RunningMember {
   /** It is the etcd of a Kubernetes, whose manifest kubeadm writes. */
   isControlPlane: boolean;
   dataDir: string;
-  /** The write-ahead log, if it lies apart from the data. */
+  /** The write-ahead log, if it has a directory of its own. */
   walDir?: string;
   /** Its program as it was started. */
   program: string;
@@ -120,7 +120,7 @@ function* listProblems(etcd: EtcdInstance, settings: Record<string, string>, pro
 
 const isStaticPod = ({ manager }: EtcdInstance): boolean => manager?.kind === 'static-pod';
 
-/** It lies where a Kubernetes control plane runs. */
+/** Its host runs a Kubernetes control plane. */
 export const CONTROL_PLANE = posix.join(MANIFESTS, 'kube-apiserver.yaml');
 const KUBEADM_PKI = '/etc/kubernetes/pki/etcd/';
 

@@ -1,4 +1,4 @@
-/** Judges whether a host would write to the owner. Pure, and light: the health pane loads it. */
+/** Checks that a host can send alerts. Pure, and light: the health pane loads it. */
 import { t } from '../../base/language.ts';
 import { formatMoment } from '../../etcd/snapshot-file.ts';
 import { readLastResult } from '../../plan/timer-result.ts';
@@ -7,7 +7,7 @@ import { readLastResult } from '../../plan/timer-result.ts';
 const GRACE_MS = 2 * 60 * 60 * 1000;
 
 /** @param result content of the timer's result file @returns why it would not, a sentence */
-export function findSilence(result: string | undefined, now: number): string | undefined {
+export function findAlertFailure(result: string | undefined, now: number): string | undefined {
   const last = readLastResult(result);
   if (last === undefined) return t`It is not set up there yet: a replay does that.`;
   if (last.state !== 'ok') return last.text;

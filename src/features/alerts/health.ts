@@ -6,12 +6,12 @@ import type { FeatureCheck } from '../../health/types.ts';
 import { readLastResult } from '../../plan/timer-result.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { type Connections, createTimerCheck } from '../../runner/check-timers.ts';
-import { findSilence } from './failure.ts';
+import { findAlertFailure } from './failure.ts';
 
 export function createAlertsCheck(profile: Profile, connections: Connections): FeatureCheck {
   const check = createTimerCheck(profile, connections, {
     timer: NOTIFY,
-    findFailure: findSilence,
+    findFailure: findAlertFailure,
     findLast(result) {
       const last = readLastResult(result);
       return last?.state === 'ok' ? last.at : undefined;

@@ -1,4 +1,4 @@
-/** The files by which a host looks after the cluster, and writes to its owner. Pure, but for the texts' language. */
+/** The files of the alerts job on a host. Pure, except for loading the language. */
 
 import { loadCatalogue } from '../../base/choose-language.ts';
 import type { HostFacts } from '../../base/facts.ts';
@@ -21,7 +21,7 @@ import type { AlertKind } from './scripts/watch-evaluate.ts';
 type Facts = Pick<HostFacts, 'host' | 'init' | 'package' | 'files'>;
 
 /** @returns by member name */
-export async function renderHostNotices(
+export async function renderAlertFiles(
   profile: Profile,
   notify: NotifySettings,
   facts: readonly Facts[],

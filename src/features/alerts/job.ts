@@ -30,17 +30,17 @@ export const alertsJob: HostJob = {
     const secret = notifySecret ?? (isOnHosts ? undefined : await state.notifySecret.read(profile));
     return {
       ...(profile.notify && {
-        hostNotices: await (await import('./host-files.ts')).renderHostNotices(profile, profile.notify, facts),
+        alertFiles: await (await import('./host-files.ts')).renderAlertFiles(profile, profile.notify, facts),
       }),
       ...(secret !== undefined && { notifySecret: sha256(secret) }),
     };
   },
   record: ({ profile, state, notifySecret }) => state.notifySecret.update(profile, notifySecret),
-  steps: { 'host-notify': setUpHostNotices },
+  steps: { 'host-notify': setUpAlerts },
 };
 
 /** Sends a test message, which shows that the service takes it from this host. */
-export async function setUpHostNotices(context: ApplyContext, action: ActionOf<'host-notify'>): Promise<void> {
+export async function setUpAlerts(context: ApplyContext, action: ActionOf<'host-notify'>): Promise<void> {
   const content = Buffer.from(context.notifySecret ?? (await findNotifySecret(context, action.host)));
   await setUpTimer(context, NOTIFY, action, {
     folderMode: 0o755,

@@ -15,7 +15,7 @@ import { explainUpdate, isSetUp, readLastResult } from '../../plan/timer-result.
 import type { Action } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 import { findService, isUnencrypted, needsSecret } from '../../profile/notify-services.ts';
-import { findSilence } from './failure.ts';
+import { findAlertFailure } from './failure.ts';
 
 declare module '../../plan/types.ts' {
   interface FeatureActions {
@@ -27,7 +27,7 @@ declare module '../../plan/types.ts' {
 declare module '../../plan/input.ts' {
   interface JobInput {
     /** The job's files by member name; absent while alerts are off. */
-    hostNotices?: Record<string, HostTimerFiles>;
+    alertFiles?: Record<string, HostTimerFiles>;
     /** SHA-256 of the service's new secret, if there is one. */
     notifySecret?: string;
   }
@@ -46,12 +46,12 @@ const knowsSecret = ({ input: { profile, notifySecret }, hosts }: ClusterView): 
   (profile.notify !== undefined && needsSecret(profile.notify) === 'no') ||
   hosts.some(({ facts }) => facts.files[SECRET_FILE] !== undefined);
 
-function planHostNotices(cluster: ClusterView, view: HostView): Action[] {
-  const { profile, hostNotices, notifySecret } = cluster.input;
+function planAlerts(cluster: ClusterView, view: HostView): Action[] {
+  const { profile, alertFiles, notifySecret } = cluster.input;
   const { name, facts, layout } = view;
   if (layout.kind === 'embedded') return [];
   if (profile.notify === undefined) return planRemoval(view, t`The profile does not ask for them (any more).`);
-  const wanted = hostNotices?.[name];
+  const wanted = alertFiles?.[name];
   if (wanted === undefined || !knowsSecret(cluster)) return [];
   const stale = wanted.files.filter(({ path, text }) => facts.files[path]?.content !== text);
   const last = readLastResult(facts.files[NOTIFY.result]?.content);
@@ -83,7 +83,7 @@ const checkEncryption: Check = ({ input: { profile, notifySecret }, hosts }) => 
 };
 
 /** The cluster works, so these are warnings. */
-const checkHostNotices: Check = (cluster) => {
+const checkAlerts: Check = (cluster) => {
   const { input, hosts, profileArg } = cluster;
   const { notify } = input.profile;
   if (notify === undefined) return [];
@@ -96,7 +96,7 @@ const checkHostNotices: Check = (cluster) => {
   const failures = hosts.flatMap(({ name, facts }) => {
     const result = facts.files[NOTIFY.result]?.content;
     const last = readLastResult(result);
-    const why = isSetUp(last) && findSilence(result, input.now);
+    const why = isSetUp(last) && findAlertFailure(result, input.now);
     if (!why) return [];
     return warn('host-notify-failed', [name], {
       what: t`${name} could not write to you if the cluster needed help.`,
@@ -121,7 +121,7 @@ export const ALERTS_PLAN: JobPlan = {
     secrets: [SECRET_FILE],
   }),
   listTools: () => ['curl', 'openssl'],
-  check: checkHostNotices,
-  plan: planHostNotices,
+  check: checkAlerts,
+  plan: planAlerts,
   planRemoval,
 };

@@ -1,4 +1,4 @@
-/** `notify`: writes into the profile to whom the hosts write when the cluster needs help, and replays it. */
+/** `notify`: sets the alert service in the profile, and replays it. */
 
 import { text } from 'node:stream/consumers';
 import { WizardError } from '../../base/errors.ts';
@@ -64,7 +64,7 @@ export async function buildRequest(
   };
   const { notify } = profile;
   if (notify === undefined) return request;
-  // A first plan says that the hosts get one.
+  // A placeholder, so that a first plan shows the setup without asking for the secret.
   if (options.dryRun) return { ...request, ...(loaded.file.notify === undefined && { notifySecret: '' }) };
   const given = options.secretFile && (await readSecret(io, options.secretFile));
   return {

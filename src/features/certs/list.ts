@@ -41,7 +41,7 @@ interface FailedHost {
 interface CertificateTable {
   rows: ExpiryRow[];
   failed: FailedHost[];
-  /** Hosts that should renew their certificates by themselves, and do not. */
+  /** Hosts that fail to renew their certificates automatically. */
   renewalFailures: { host: string; why: string }[];
   rotation?: Pick<Rotation, 'phase' | 'since' | 'verified'>;
   /** By member: the serial numbers that it refuses; undefined if its host could not be read. */

@@ -36,7 +36,7 @@ export async function rotateCa(given: CommandIo, name: string, options: RotateOp
     const access = { interaction: await createInteraction(io), signal: io.signal, access: options };
     return planRequest(io, await preparePhase(io, name, wanted, access), options);
   }
-  // In a terminal the plan of each phase asks whether to go on.
+  // In a terminal the plan of each phase asks whether to continue.
   const goesOn = options.allPhases === true || canAsk(io);
   return runRequest(io, await buildRequest(io, loaded, name, { ...options, ...wanted, goesOn }), options);
 }

@@ -10,7 +10,7 @@ export interface TextfileOptions extends AccessOptions {
   textfile?: string;
 }
 
-/** This machine has records of what it renewed, so hosts are contacted only if they renew certificates by themselves. */
+/** This machine has records of what it renewed, so hosts are contacted only if they renew their own certificates. */
 export async function updateTextfile(
   given: CommandIo,
   name: string,

@@ -1,4 +1,4 @@
-/** `certs renew --timer`: this computer renews the certificates by itself. */
+/** `certs renew --timer`: schedules certificate renewal on this computer. */
 
 import { isAbsolute, resolve } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
@@ -107,7 +107,7 @@ function assertWholePaths({ ca: { existing, vault }, hosts }: LoadedProfile['pro
     });
 }
 
-/** The same command with the same files, whoever starts it. */
+/** Uses the same program and files, whichever scheduler starts it. */
 function createJob(io: CommandIo, name: string, cluster: string, access: TextfileOptions): TimerJob {
   const files = {
     '--sudo-password-file': access.sudoPasswordFile,

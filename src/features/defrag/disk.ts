@@ -12,7 +12,7 @@ const RESERVE_BYTES = 64 * 2 ** 20;
 export const getNeededBytes = ({ sample }: MemberHealth): number =>
   (sample.dbInUseBytes || (sample.dbBytes ?? 0)) + RESERVE_BYTES;
 
-/** @returns bytes; undefined if the host does not say @throws WizardError */
+/** @returns bytes; undefined if the host does not report it @throws WizardError */
 export async function readFreeBytes(transport: Transport, dataDir: string, signal: AbortSignal) {
   const ask = (privileged: boolean) =>
     transport.exec(FREE_SPACE, { args: [dataDir], privileged, signal, label: t`check free disk space` });

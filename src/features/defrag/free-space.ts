@@ -1,5 +1,5 @@
 /**
- * Brings a full or swollen database back while clients go on. Every step may be cut off: the next run begins anew with what it finds.
+ * Frees space in the database while clients keep working. Any step may be interrupted: the next run plans from the current state.
  */
 import { WizardError, withResumeCommand } from '../../base/errors.ts';
 import { formatBytes } from '../../base/format.ts';

@@ -1,4 +1,4 @@
-/** What brings a full or swollen database back: compact, defragment one member after another, clear the alarm. Pure. */
+/** Plans how to free space in the database: compact, defragment one member after another, clear the alarm. Pure. */
 import { cleanLine } from '../../base/clean.ts';
 import { formatBytes, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -14,7 +14,7 @@ import { checkDiskSpace } from './disk.ts';
 
 /**
  * Changes whose former values stay. Kubernetes' API servers continue watches and long lists at a revision of some minutes ago; without
- * it they read everything anew, all at once.
+ * it they read everything again, all at once.
  */
 const KEPT_CHANGES = 10_000;
 
@@ -26,7 +26,7 @@ export interface SpaceInput {
   revision: number;
   /** In the data directories, by member. Absent: the hosts have not been asked yet. */
   freeBytes?: ReadonlyMap<string, number | undefined>;
-  /** Looks at the cluster again, and at what fills it. */
+  /** Commands that check the cluster again, and show what fills it. */
   commands: { health: string; usage: string };
 }
 

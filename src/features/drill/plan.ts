@@ -1,4 +1,4 @@
-/** Steps of a drill: what is needed on a bad day is tried out on a good one. Pure. */
+/** Plans a drill: test renewal and restore, then stop each member in turn. Pure. */
 
 import { formatBytes, formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -28,7 +28,7 @@ declare module '../../plan/types.ts' {
   }
 }
 
-/** Long enough for an election, and for clients to go on without the member. */
+/** Long enough for an election, and for clients to fail over. */
 const PAUSE_SECONDS = 10;
 
 export const DRILL: OperationPlan = {

@@ -1,4 +1,4 @@
-/** `drill`: tries out on a running cluster what is needed on a bad day, and prints what was proved. */
+/** `drill`: tests failover, restore and renewal on a running cluster, and reports the results. */
 
 import { formatCount } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
@@ -42,7 +42,7 @@ function createDrill(command: string): Operation {
   };
 }
 
-/** Half a second is what people notice. */
+/** With one decimal, because users notice pauses of half a second. */
 const formatSeconds = (ms: number): string => t`${(ms / 1000).toFixed(1)} s`;
 
 const COMPARISONS = {

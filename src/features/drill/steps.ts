@@ -145,7 +145,7 @@ const IDLE_MS = 60_000;
 /** A Pi with a slow SD card is slow to start. */
 const START_SECONDS = 180;
 
-/** @throws WizardError `quorum` before the member is stopped, if the others could not go on without it */
+/** @throws WizardError `quorum` before the member is stopped, if the others would lose their quorum */
 export async function pauseMember(
   context: ApplyContext,
   action: ActionOf<'drill-pause'>,

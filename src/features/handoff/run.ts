@@ -1,4 +1,4 @@
-/** `handoff`: configuration on standard output, talk on standard error. */
+/** `handoff`: configuration on standard output, notes on standard error. */
 
 import { clean, cleanLine } from '../../base/clean.ts';
 import { EXIT, WizardError } from '../../base/errors.ts';

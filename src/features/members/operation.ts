@@ -1,4 +1,4 @@
-/** Changes of a cluster's members, as a run makes them. */
+/** The operations that change a cluster's members. */
 
 import { unique } from '../../base/unique.ts';
 import type { Operation } from '../../engine/options.ts';
@@ -54,7 +54,7 @@ export const createMemberUpdate = (request: Pick<MemberChange, 'command' | 'form
 });
 
 /**
- * The change as its first run decided it. The profile has the new hosts by now, so that the same command could no longer tell which
+ * The change as its first run decided it. The profile has the new hosts by now, so that the same command could no longer determine which
  * member leaves, and on which host etcd is taken down.
  */
 export function continueChange<T extends { command: string }>(

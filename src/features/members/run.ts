@@ -29,7 +29,7 @@ export interface MemberOptions {
   despiteFaults?: boolean;
 }
 
-/** One address belongs to the member that is named, others say to which: `pi1=10.0.12.1`. @throws WizardError `usage` */
+/** A plain address belongs to the named member; others name theirs: `pi1=10.0.12.1`. @throws WizardError `usage` */
 function readAddresses(name: string | undefined, given: readonly string[]): Pick<Change, 'address' | 'addresses'> {
   if (name !== undefined && given.every((each) => !each.includes('='))) return { address: given.at(-1) };
   const pairs = given.map((each): [string, string] => {

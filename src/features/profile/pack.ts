@@ -22,7 +22,7 @@ import { readSecretFile } from '../../state/secret-file.ts';
 
 type PackIo = Pick<CommandIo, 'flags' | 'paths' | 'interactive' | 'stdin' | 'stderr' | 'signal' | 'environment'>;
 
-/** Said where a passphrase is given for a file that is not packed. */
+/** Shown if a passphrase is given for a file that is not packed. */
 export const PASSPHRASE_UNUSED = t`The passphrase was not used: only --with-state writes an encrypted file.`;
 
 /** A packed cluster after all checks. */
@@ -35,7 +35,7 @@ export interface OpenedCluster {
   files: StateFiles;
 }
 
-/** @throws WizardError `no-terminal` if nobody can be asked; `bad-input` if the two do not agree */
+/** @throws WizardError `no-terminal` without a terminal; `bad-input` if the two entries differ */
 export async function askPassphrase(io: PackIo, file: string | undefined, isNew: boolean): Promise<string> {
   const check = isNew ? checkNewPassphrase : (given: string) => given;
   if (file !== undefined) return check(await readSecretFile(file));

@@ -41,7 +41,7 @@ export function listReach({ profile, path: source }: Pick<LoadedProfile, 'profil
   ].map(cleanLine);
 }
 
-/** Where the hosts send data by themselves. */
+/** Where the hosts' jobs send data. */
 function listDestinations({ snapshots, notify }: Profile): string[] {
   const mailServer = [notify?.login, notify?.server].filter(Boolean).join(' @ ');
   return [

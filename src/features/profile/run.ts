@@ -96,7 +96,7 @@ function checkText(io: ProfileIo, text: string, path: string): CheckedProfile | 
   }
 }
 
-/** Where it lies. @returns 0 */
+/** Prints the path of its file. @returns 0 */
 export async function showProfilePath(io: ProfileIo, reference: string): Promise<number> {
   const store = openStore(io);
   await store.text(reference);

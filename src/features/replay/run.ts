@@ -40,7 +40,7 @@ export async function buildRequest(
       const replay = async (by: RunContext): Promise<RunEnd> => {
         const { bootstrappedAt } = await new ClusterState(io.paths.state, profile.name).read();
         const { outcome, summary } = await converge({ ...request, newCaPassphrase }, by);
-        // Known after the first time.
+        // The next steps are shown after the first run only.
         if (outcome !== 'healthy' || bootstrappedAt !== undefined) return { outcome, summary };
         const { listNextSteps } = await import('./next-steps.ts');
         return { outcome, summary: [...summary, ...listNextSteps(profile, reference)] };

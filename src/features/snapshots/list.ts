@@ -1,4 +1,4 @@
-/** `snapshot list`: what the hosts have saved by themselves. */
+/** `snapshot list`: the scheduled snapshots on the hosts. */
 
 import { cleanLine } from '../../base/clean.ts';
 import { asWizardError, EXIT, WizardError } from '../../base/errors.ts';

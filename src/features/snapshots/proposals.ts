@@ -26,7 +26,7 @@ export async function listSnapshots(io: CommandIo, name: string): Promise<Propos
     (loaded) => loaded.profile,
     () => undefined,
   );
-  // Hosts that save by themselves add their name to the cluster's.
+  // Scheduled snapshots have the host's name after the cluster's.
   const prefixes = [name, ...(profile?.hosts ?? []).map((host) => `${name}-${host.name}`)];
   const [files, copies] = await Promise.all([
     findSnapshots(io, name, prefixes, '.'),

@@ -37,7 +37,7 @@ export async function saveToFile(
   const loaded = await openProfile(io, reference);
   const { askPassphrase, PASSPHRASE_UNUSED, writePacked } = await import('../profile/pack.ts');
   const ask = () => askPassphrase(io, options.passphraseFile, true);
-  // Before the long work.
+  // Asked before the snapshot, which may take long.
   let passphrase = options.withState ? await ask() : undefined;
   let snapshot = '';
   await runWithFrontend(io, loaded.profile.name, async (run) => {

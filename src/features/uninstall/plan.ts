@@ -146,7 +146,7 @@ function checkControlPlane(ours: readonly HostView[]): Findings {
   });
 }
 
-/** Its member would go on, or come back with its host. With no host at all there is nothing to do yet. */
+/** Its member would keep running, or come back with its host. With no host at all there is nothing to do yet. */
 const warnOfUnreachable = ({ input: { unreachable }, profileArg, hosts }: ClusterView): Findings =>
   unreachable.map(({ host, reason }) =>
     (hosts.length === 0 ? stop : warn)('unreachable', [host], {

@@ -35,7 +35,7 @@ export async function buildRequest(
   const before = new ClusterState(io.paths.state, loaded.profile.name);
   const installedOn = await before.listDone('install-package');
   const takenOver = await before.listDone('stop-foreign');
-  // The command that goes on with it runs as it is printed.
+  // The printed command that continues an uninstall must run without --confirm.
   const isAgreed = confirm !== undefined || (await before.read()).uninstall !== undefined;
   if (!dryRun && confirm !== undefined && confirm !== name)
     throw new WizardError('usage', t`--confirm names ${confirm}, but the cluster is called ${name}.`, {

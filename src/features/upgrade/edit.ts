@@ -11,13 +11,13 @@ import type { ProfileFile } from '../../profile/schema.ts';
 type Entry = NonNullable<NonNullable<ProfileFile['etcd']>['archives']>[number];
 
 export interface Release {
-  /** Such as 3.5.33. Default: what the archives say. */
+  /** Such as 3.5.33. Default: the version of the archives. */
   to?: string;
   /** Files or URLs. Default: those of the profile, with the other version in their names; without any, etcd's own release. */
   archives: string[];
 }
 
-/** @throws WizardError `bad-input` if the archives cannot be told from what is known */
+/** @throws WizardError `bad-input` if the archives cannot be derived from the options and the profile */
 export function withRelease(file: ProfileFile, { to, archives: given }: Release): ProfileFile {
   if (to !== undefined && !/^\d+\.\d+\.\d+$/.test(to))
     throw new WizardError('bad-input', t`"${to}" is no release of etcd.`, {

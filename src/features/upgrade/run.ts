@@ -1,4 +1,4 @@
-/** `upgrade`: a snapshot, then a replay with other archives. If a member does not come back, the old etcd does. */
+/** `upgrade`: a snapshot, then a replay with other archives. Rolls back if a member does not start. */
 
 import { join, resolve } from 'node:path';
 import { asWizardError, WizardError } from '../../base/errors.ts';

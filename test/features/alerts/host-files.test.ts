@@ -1,7 +1,7 @@
 /** The files that hosts get for alerts. */
 import { it } from 'vitest';
 import type { HostTimerFiles } from '../../../src/etcd/host-timers.ts';
-import { renderHostNotices } from '../../../src/features/alerts/host-files.ts';
+import { renderAlertFiles } from '../../../src/features/alerts/host-files.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { ALPINE, type Changes, DEBIAN, expectFiles, GENTOO, list, type Row } from '../../hosts/timer-files.ts';
@@ -10,7 +10,7 @@ it('hosts watch each other and write as in the file', async () => {
   const to = (text: string, more: Changes = {}): Row => ({ profile: { notify: { to: text, ...more } } });
   const write = async ({ profile: changes, facts }: Row) => {
     const profile = profileOf({ ...to('ntfy:https://ntfy.home/etcd').profile, ...changes });
-    const { pi1 } = await renderHostNotices(profile, profile.notify as NonNullable<Profile['notify']>, [
+    const { pi1 } = await renderAlertFiles(profile, profile.notify as NonNullable<Profile['notify']>, [
       { ...DEBIAN, ...facts },
     ]);
     return list(pi1 as HostTimerFiles);

@@ -1,7 +1,7 @@
 /** Where a host gets the secret of the alert service from. */
 import { afterEach, expect, it } from 'vitest';
 import { forgetKnown } from '../../../src/base/secrets/known.ts';
-import { setUpHostNotices } from '../../../src/features/alerts/job.ts';
+import { setUpAlerts } from '../../../src/features/alerts/job.ts';
 import { SECRET_FILE } from '../../../src/features/alerts/plan.ts';
 import { type Files, setUp } from '../../engine/apply/set-up-job.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
@@ -19,7 +19,7 @@ it.each<[string, Record<string, Files>, given: string | undefined, used: string]
   ],
   ['the one that the user gives', { pi1: { [SECRET_FILE]: 'tk_own' } }, 'tk_given', 'tk_given'],
 ])('a host sends messages with %s as its token', async (_which, hosts, notifySecret, used) => {
-  const { installed } = await setUp(setUpHostNotices, hosts, { notifySecret });
+  const { installed } = await setUp(setUpAlerts, hosts, { notifySecret });
   expect(Object.keys(installed)).toEqual(['pi1']);
   expect(installed.pi1?.match(/tk_\w+/g)).toEqual([used]);
 });
@@ -29,7 +29,7 @@ it('a host whose test message fails names the last line of the script’s output
     script.includes('watch.sh first') ? { code: 1, stdout: 'first\nIt is refused.\n' } : {},
   );
   await expect(
-    setUp(setUpHostNotices, {}, { notifySecret: '', transports: new Map([['pi1', host]]) }),
+    setUp(setUpAlerts, {}, { notifySecret: '', transports: new Map([['pi1', host]]) }),
   ).rejects.toMatchObject({
     message: expect.stringContaining('it cannot write to you'),
     why: expect.stringContaining('It is refused.'),

@@ -1,6 +1,6 @@
 /** The packages that the hosts' timers need are a step of the plan. */
 import { expect, it } from 'vitest';
-import { renderHostNotices } from '../../../src/features/alerts/host-files.ts';
+import { renderAlertFiles } from '../../../src/features/alerts/host-files.ts';
 import { renderHostSnapshots } from '../../../src/features/snapshots/schedule/host-files.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
 import { factsOf, healthyWorld, rootFile } from '../../plan/fixtures.ts';
@@ -19,7 +19,7 @@ it('installs all missing tools of a host in one step before its timers', async (
   has('pi2', 'openssl', 'curl', 'restic', 'ssh');
   input.notifySecret = 'checksum';
   input.copySecrets = {};
-  if (profile.notify) input.hostNotices = await renderHostNotices(profile, profile.notify, facts);
+  if (profile.notify) input.alertFiles = await renderAlertFiles(profile, profile.notify, facts);
   if (profile.snapshots)
     input.hostSnapshots = renderHostSnapshots(profile, profile.snapshots, facts, { password: 'x' });
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { sha256 } from '../../../src/base/sha256.ts';
 import { NOTIFY } from '../../../src/etcd/host-timers.ts';
 import { readNotifySettings } from '../../../src/features/adopt/timer-settings.ts';
-import { renderHostNotices } from '../../../src/features/alerts/host-files.ts';
+import { renderAlertFiles } from '../../../src/features/alerts/host-files.ts';
 import { SECRET_FILE } from '../../../src/features/alerts/plan.ts';
 import { planUninstall } from '../../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
@@ -15,7 +15,7 @@ const SECRET = sha256('tk_1');
 
 async function plan({ input }: World) {
   const { profile, facts } = input;
-  if (profile.notify) input.hostNotices = await renderHostNotices(profile, profile.notify, facts);
+  if (profile.notify) input.alertFiles = await renderAlertFiles(profile, profile.notify, facts);
   return planCluster(input);
 }
 const isNotice = (action: { kind: string }): action is ActionOf<'host-notify'> => action.kind === 'host-notify';

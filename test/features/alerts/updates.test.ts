@@ -12,7 +12,7 @@ const WRITTEN = [file('pi1', '/a', 'x'), file('pi1', '/b', 'x')];
 const changed = file('pi1', '/b', 'y');
 const NOTICES: Scenes[string] = [
   running({ notify: { to: 'ntfy:https://ntfy.sh/homelab' } }),
-  given({ hostNotices: wanted }),
+  given({ alertFiles: wanted }),
   ...WRITTEN,
   file('pi1', NOTIFY.result, OK),
   file('pi1', SECRET_FILE, undefined, { sha256: 'old' }),

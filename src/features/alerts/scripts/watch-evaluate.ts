@@ -25,7 +25,7 @@ export type AlertKind = (typeof ALERT_KINDS)[number];
 /**
  * Every host draws the same conclusions from what it sees, so they need not talk to each other: the first healthy host sends the alert, and
  * all others note that it did. Input, by the first word of a line:
- * - `cause TEXT`: why this host's own member is unwell, if its log tells. Comes first
+ * - `cause TEXT`: why this host's own member is unhealthy, if its log shows that. Comes first
  * - `member NAME RANK HAS_LEADER VERSION PERCENT STARTED ALARM EXPIRY`, in the order of the profile. Rank 3: up for a quarter of an hour, and so
  *   aware of what was sent before; 2: up; 1: its host answers; 0: silent
  * - `own KIND NAME DETAIL`: a problem that this host finds on itself; of kind `copy` all hosts find the same

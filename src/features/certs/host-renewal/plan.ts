@@ -1,4 +1,4 @@
-/** Plans the renewal of certificates by the hosts themselves, which Vault makes possible. */
+/** Plans the job by which hosts renew their certificates from Vault. */
 
 import { posix } from 'node:path';
 import { formatList } from '../../../base/format.ts';

@@ -35,7 +35,7 @@ export interface FirstPhaseOptions {
 interface NewCa {
   cas: Partial<Record<Anchor, CaPart>>;
   keys?: RotationStep['keys'];
-  /** A client certificate of it; absent where somebody else signs by hand. */
+  /** A client certificate of it; absent with an external CA. */
   client?: IssuedLeaf;
 }
 

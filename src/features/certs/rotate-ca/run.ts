@@ -1,4 +1,4 @@
-/** Replaces the CA of a running cluster, one phase a run unless the user goes on. */
+/** Replaces the CA of a running cluster, one phase per run unless the user continues. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { WizardError } from '../../../base/errors.ts';
@@ -45,7 +45,7 @@ export const buildRequest = async (
   around: (converge, run) => rotate(io, reference, options, converge, run),
 });
 
-/** Goes on with the present rotation, or begins one. @throws WizardError */
+/** Continues the current rotation, or begins one. @throws WizardError */
 export async function rotate(
   io: CommandIo,
   name: string,
@@ -134,7 +134,7 @@ async function readNewPassphrase(
   const { isEncryptedKey } = await import('../../../pki/private-key.ts');
   const key = await state.cas.key('client');
   if (key === undefined || !isEncryptedKey(key)) return undefined;
-  // The old key's own passphrase may go on, however short it is.
+  // The old key's passphrase may be reused, however short it is.
   if (io.secrets.caPassphrase) return io.secrets.caPassphrase;
   const passphrase = await askNewPassphrase(interaction, cluster, t`New passphrase for the new CA’s key`);
   if (passphrase !== undefined) return passphrase;

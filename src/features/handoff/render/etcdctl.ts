@@ -103,7 +103,7 @@ export function renderEtcdctlCommand({ endpoints }: EtcdctlInput, files: ClientF
  * The same script for every user of a host: with the user's own bundle, else with the host's own pair where it may be read
  * (root), else it sets nothing, since settings without certificates only mislead.
  * @param cluster its name, [a-z0-9-]
- * @param host where the host's own client pair lies
+ * @param host paths of the host's own client certificate and key
  */
 export function renderProfileScript(cluster: string, { endpoints, version }: EtcdctlInput, host: ClientFiles): string {
   const [, , own] = bundleFolders(cluster, '$(id -un)');

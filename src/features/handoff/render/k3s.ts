@@ -21,7 +21,7 @@ export function renderK3s(input: HandoffInput<'k3s'>): Rendered {
       t`On every K3s server: add it to /etc/rancher/k3s/config.yaml (root, 0600) before K3s starts.`,
     ],
     // Read alike by systemd's EnvironmentFile and by a shell. The installer, which is the way to upgrade too, writes the service's
-    // environment file anew from the shell's variables: without these K3s starts on an empty database.
+    // environment file again from the shell's variables: without these K3s starts on an empty database.
     env: [
       entries.map(([name, value]) => `K3S_${name.toUpperCase().replaceAll('-', '_')}='${value}'`).join('\n'),
       t`On every K3s server: save it as /etc/rancher/k3s/etcd.env, and before each run of K3s’ installer, also for an upgrade, type "set -a; . /etc/rancher/k3s/etcd.env". Without that K3s starts empty. With --format config there is nothing to remember.`,

@@ -33,7 +33,7 @@ export function renderPatroni(input: HandoffInput<'patroni'>): Rendered {
       ...(version?.startsWith('3.4.')
         ? [t`Members under OpenRC need "enable-grpc-gateway: true" under etcd.extraArgs, as they have etcd 3.4.`]
         : []),
-      // The gateway answers 400 to them then. Patroni keeps its connections, with the certificate of before, until it restarts.
+      // The gateway answers 400 to them then. Patroni keeps its connections, with the old certificate, until it restarts.
       ...(password
         ? [
             isInstalled

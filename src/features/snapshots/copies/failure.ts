@@ -1,4 +1,4 @@
-/** Judges whether the hosts copy their snapshots out of the cluster. Pure, and light: the health pane loads it. */
+/** Checks that the hosts copy their snapshots out of the cluster. Pure, and light: the health pane loads it. */
 import { formatList } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import { GRACE } from '../../../etcd/host-timers.ts';

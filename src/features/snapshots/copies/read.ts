@@ -27,7 +27,7 @@ interface Request {
   profile: Profile;
   options: CopyReadOptions;
   questions: ConnectQuestions;
-  /** Says that a copy is fetched. Default: a line for a terminal. */
+  /** Reports that a copy is being fetched. Default: a line for a terminal. */
   report?: (text: string) => void;
 }
 

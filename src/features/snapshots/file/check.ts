@@ -1,4 +1,4 @@
-/** Verifies a snapshot by restoring it into a throw-away member, and comparing its data with the cluster's. */
+/** Verifies a snapshot by restoring it into a temporary member, and comparing its data with the cluster's. */
 
 import { asWizardError, WizardError } from '../../../base/errors.ts';
 import { formatList } from '../../../base/format.ts';
@@ -104,7 +104,7 @@ async function findFolder(
   return folder;
 }
 
-/** A certificate for etcd's user root that only one throw-away member trusts. Valid from 1970 on, whatever the host's clock says. */
+/** A certificate for etcd's user root that only one temporary member trusts. Valid from 1970 on, whatever the host's clock says. */
 async function createRootLogin(): Promise<Buffer> {
   const { certificatePem, keyPem } = await createCa({
     commonName: 'root',
@@ -126,7 +126,7 @@ export async function readHash(client: EndpointClient, revision?: number): Promi
 }
 
 /**
- * Restores it into a throw-away member, which is removed again.
+ * Restores it into a temporary member, which is removed again.
  * @returns checksums of the restored data, the last one at its last revision
  * @throws WizardError `proof` if etcd cannot restore it, `unsupported` without tools or free space
  */

@@ -1,4 +1,4 @@
-/** Objects of Kubernetes, as far as their values tell who they are and to whom they belong. Pure. */
+/** Reads the identity and owners of Kubernetes objects from their stored values. Pure. */
 import { isObject } from '../../../base/objects.ts';
 import { Message } from '../../../etcd/protobuf.ts';
 

@@ -1,4 +1,4 @@
-/** A restore as a run makes it. */
+/** The operation that restores a snapshot. */
 
 import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';

@@ -25,7 +25,7 @@ export interface RestoreInput {
   file: string;
   /** The last change in it. */
   revision: number;
-  /** When it was taken, epoch milliseconds; absent if only its name could tell. */
+  /** When it was taken, epoch milliseconds; absent if the file name does not have it. */
   at?: number;
   /** Identifies the new cluster, and its data on each host. */
   token: string;
@@ -60,7 +60,7 @@ function arrange(cluster: ClusterView, restore: RestoreInput, actions: Action[])
       if (action.id === `stop-member:${action.host}`)
         return [{ ...action, title: t`stop its etcd`, why: t`Its data is replaced.` }];
       if (action.kind === 'move-aside') return [moveBeside(action, stamp)];
-      // The exchange follows the removal of the present data, and precedes the files, which tell that it is done.
+      // The exchange follows the removal of the present data, and precedes the files, which mark it as done.
       return action.kind === 'files' ? [...planExchange(view), action] : [action];
     }),
   ];

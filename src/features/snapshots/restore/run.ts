@@ -148,7 +148,7 @@ async function openSnapshot<File extends SnapshotContent>(
 const keepsKubernetes = (profile: Profile): boolean =>
   usesStaticPods(profile) || listConsumerKinds(profile).some((kind) => kind === 'kubeadm' || kind === 'k3s');
 
-/** The cluster itself is asked if neither its record nor its token tells: a state folder of before may have no record. */
+/** Asks the cluster if neither recorded member ids nor the token match: older state folders have no member ids. */
 async function isOfCluster(
   { members }: SnapshotContent,
   profile: Profile,

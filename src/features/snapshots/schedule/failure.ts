@@ -1,4 +1,4 @@
-/** Judges whether a host saves its member's data as the profile asks. Pure, and light: the health pane loads it. */
+/** Checks that a host saves snapshots on schedule. Pure, and light: the health pane loads it. */
 import { t } from '../../../base/language.ts';
 import { GRACE } from '../../../etcd/host-timers.ts';
 import { formatMoment } from '../../../etcd/snapshot-file.ts';

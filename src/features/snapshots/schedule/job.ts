@@ -42,7 +42,7 @@ export const snapshotJob: HostJob = {
   steps: { 'host-snapshots': setUpHostSnapshots },
 };
 
-/** Small data are saved at once, and copied. */
+/** A small database is saved and copied at once. */
 export async function setUpHostSnapshots(context: ApplyContext, action: ActionOf<'host-snapshots'>): Promise<void> {
   const { host, files } = action;
   const copies = files.some(({ path }) => path === COPY_FILE);
@@ -55,10 +55,10 @@ export async function setUpHostSnapshots(context: ApplyContext, action: ActionOf
     what: t`it cannot save the data of its member by itself`,
     next: t`The cluster is up. Correct the cause and run the same command again, or take "snapshots" out of the profile.`,
   });
-  if (copies) await inTurn(context, () => beginCopies(context, host));
+  if (copies) await runSerially(context, () => beginCopies(context, host));
 }
 
-/** With an empty result: the last one may be about another place. */
+/** Includes an empty result file, because the last result may be about another destination. */
 async function listCopyFiles(context: ApplyContext, host: string): Promise<RemoteFile[]> {
   const { profile, signal } = context;
   const secrets =
@@ -95,7 +95,7 @@ async function beginCopies(context: ApplyContext, host: string): Promise<void> {
       transport.exec('cat -- "$1"', { args: [COPIES.result], signal, label }),
     ),
   );
-  // The last one knows.
+  // Only the last host to be set up sees the results of all.
   const isWhole = results.length === profile.hosts.length;
   if (isWhole && results.every(({ stdout }) => readCopyResult(stdout.toString())?.state === 'absent'))
     throw new WizardError('remote', t`No host has a disk of its own at ${to}, so nothing is copied.`, {
@@ -104,8 +104,8 @@ async function beginCopies(context: ApplyContext, host: string): Promise<void> {
 }
 
 const TURNS = new WeakMap<ApplyContext, Promise<void>>();
-/** Two hosts that begin at once would spoil the place of the copies. */
-function inTurn(context: ApplyContext, work: () => Promise<void>): Promise<void> {
+/** Two hosts that initialize the repository at once would corrupt it. */
+function runSerially(context: ApplyContext, work: () => Promise<void>): Promise<void> {
   const done = (TURNS.get(context) ?? Promise.resolve()).then(work);
   TURNS.set(
     context,

@@ -1,4 +1,4 @@
-/** Plans the snapshots that hosts take of their members by themselves. */
+/** Plans the job by which hosts save snapshots. */
 
 import { posix } from 'node:path';
 import { formatList } from '../../../base/format.ts';

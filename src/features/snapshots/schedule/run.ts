@@ -50,7 +50,7 @@ export async function buildRequest(
     profile: { ...loaded, profile },
     profileName: reference,
     edit: { apply, when: 'planned' },
-    // A plan needs no secret: it only says that the hosts get one.
+    // A placeholder, so that the plan shows the setup without asking for the secret.
     ...(options.dryRun && { copySecrets: { password: '' } }),
     async around(converge, run) {
       const { copies } = profile.snapshots ?? {};

@@ -3,7 +3,7 @@ import { chmod, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises
 import { join } from 'node:path';
 import { afterAll, expect } from 'vitest';
 import { NOTIFY } from '../../../../src/etcd/host-timers.ts';
-import { renderHostNotices } from '../../../../src/features/alerts/host-files.ts';
+import { renderAlertFiles } from '../../../../src/features/alerts/host-files.ts';
 import { WATCH_SCRIPT } from '../../../../src/features/alerts/scripts/watch.ts';
 import { parseProfile } from '../../../../src/profile/parse.ts';
 import { temporary } from '../../../hosts/shells.ts';
@@ -87,7 +87,7 @@ export async function setUp(to = 'ntfy:https://ntfy.example/homelab'): Promise<v
     package: { manager: 'apt' as const },
     files: {},
   }));
-  const rendered = await renderHostNotices(parsed.profile, parsed.profile.notify, facts);
+  const rendered = await renderAlertFiles(parsed.profile, parsed.profile.notify, facts);
   // As in the unit of the timer.
   await writeFile(
     at('mounts'),
