@@ -1,5 +1,10 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { pollPastElection } from '../../src/health/election.ts';
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 }).setTimerTickMode('nextTimerAsync');
+});
+afterEach(() => void vi.useRealTimers());
 
 it('looks again while a leader is elected', async () => {
   const seen = ['electing', 'electing', 'elected', 'later'];
@@ -13,8 +18,6 @@ it('looks again while a leader is elected', async () => {
 });
 
 it('gives up after six looks in three seconds', async () => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 0 }).setTimerTickMode('nextTimerAsync');
-  onTestFinished(() => void vi.useRealTimers());
   const times: number[] = [];
   await pollPastElection(
     async () => times.push(Date.now()),

@@ -24,7 +24,7 @@ describe.each(shells())('the loader of scripts, $name', ({ use }) => {
   });
 
   it('runs no part of a script that was cut off', () => {
-    const whole = scriptThenInput('echo ran\necho again');
+    const whole = scriptThenInput('pwd\npwd');
     for (let length = 0; length < whole.length - 1; length += 1)
       expect(run(whole.subarray(0, length)), `${length} bytes`).toMatchObject({ status: 71, stdout: Buffer.alloc(0) });
   });

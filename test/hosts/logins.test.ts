@@ -2,7 +2,7 @@
  * Logins to a server in memory, and how a user becomes root there. After a change: npx vitest run test/hosts/logins.test.ts -u
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, connect } from 'node:net';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ssh2, { type AuthContext } from 'ssh2';
@@ -62,7 +62,7 @@ const byKey = (context: AuthContext) =>
   context.method === 'publickey' && [known, locked].some(({ blob }) => blob.equals(context.key.data));
 const byPassword = (context: AuthContext) => context.method === 'password' && context.password === 'word';
 
-const server = new ssh2.Server({ hostKeys: [hostKey] }, (client) => {
+const sshd = new ssh2.Server({ hostKeys: [hostKey] }, (client) => {
   client.on('error', () => undefined);
   client.on('authentication', (context) => {
     const { accepts = byKey, methods = ['publickey'], asks = {} } = now;
@@ -85,7 +85,7 @@ const server = new ssh2.Server({ hostKeys: [hostKey] }, (client) => {
     seen.push(`forwards to ${destIP}:${destPort}`);
     if (now.forwardsNothing) return refuse();
     const channel = accept();
-    const socket = connect(destPort, destIP);
+    const socket = connect(destPort, destIP).setNoDelay();
     channel
       .pipe(socket)
       .on('error', () => undefined)
@@ -116,6 +116,8 @@ const server = new ssh2.Server({ hostKeys: [hostKey] }, (client) => {
     });
   });
 });
+// With Nagle's algorithm each round trip of a login would take 40 ms.
+const server = createServer({ noDelay: true }, (socket) => sshd.injectSocket(socket));
 beforeAll(() => new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve)));
 afterAll(() => {
   server.close();

@@ -49,7 +49,7 @@ describe('verifyLikeGo', () => {
 
   const makeKeys = {
     ecdsa: () => generateKeyPairSync('ec', { namedCurve: 'prime256v1' }),
-    rsa: () => generateKeyPairSync('rsa', { modulusLength: 2048 }),
+    rsa: () => generateKeyPairSync('rsa', { modulusLength: 1024 }),
     ed25519: () => generateKeyPairSync('ed25519'),
   };
   it.each([

@@ -4,6 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
+import { serialize } from 'node:v8';
 import type { EtcdProcess, FileFact, HostFacts } from '../../src/base/facts.ts';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
 import { listMembers } from '../../src/etcd/members.ts';
@@ -159,9 +160,19 @@ export function newWorld(changes: Record<string, unknown> = {}): World {
   };
 }
 
-/** A cluster that was made by the plan itself and has been proved. */
+const healthyWorlds = new Map<string, World>();
+
+/** A cluster that was made by the plan itself and has been verified. Each is built once, and tests get copies. */
 export function healthyWorld(changes: Record<string, unknown> = {}): World {
-  const world = newWorld(changes);
+  const key = serialize(changes).toString('base64');
+  const { serial, input } = healthyWorlds.get(key) ?? buildHealthyWorld(changes);
+  healthyWorlds.set(key, { serial, input });
+  const { inspect: _, ...data } = input;
+  return { serial, input: { ...structuredClone(data), inspect: inspectAll } };
+}
+
+function buildHealthyWorld(changes: Record<string, unknown>): World {
+  const world = newWorld(structuredClone(changes));
   const plan = planCluster(world.input);
   carryOut(world, plan, plan.actions);
   world.input.state.bootstrappedAt = NOW;

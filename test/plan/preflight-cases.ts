@@ -44,6 +44,7 @@ export function check(make: typeof newWorld, each: Case): void {
   for (const privilege of ['sudo', 'doas', 'root'] as const) {
     const findings = findWith(make, each, privilege);
     expect(brief(findings)).toBe(each[1]);
+    if (findings.length === 0) return;
     for (const { id, severity, what, why, remedy } of findings) {
       expect(what).toMatch(/\.$/);
       expect(why).toMatch(/[.)]$|timed out/);

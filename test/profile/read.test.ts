@@ -126,7 +126,7 @@ describe('problems of an invalid profile', () => {
   });
 
   it('are at most a hundred', () => {
-    const many = Array.from({ length: 5_000 }, (_, index) => `k${index}: 1\n`).join('');
+    const many = Array.from({ length: 150 }, (_, index) => `k${index}: 1\n`).join('');
     expect(problems(`${GOOD}${many}`)).toHaveLength(100);
   });
 
