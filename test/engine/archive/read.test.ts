@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { readArchive } from '../../../src/engine/archive/read.ts';
@@ -22,20 +21,22 @@ describe('a release archive', () => {
     });
   });
 
-  // The lists follow etcd's scripts/build-binary at these tags: the programs, three READMEs and the Documentation folder.
-  it.each(['3.3.27', '3.4.45'])('is accepted with the entries of the official %s', async (version) => {
-    const top = `etcd-v${version}-linux-amd64`;
-    const lines = readFileSync(new URL(`entries/${version}.txt`, import.meta.url), 'utf8')
-      .trim()
-      .split('\n');
-    const entries = lines.map((line): Entry => {
-      const [path = '', linkname] = line.split(' -> ');
-      const name = `${top}/${path}`;
-      if (linkname !== undefined) return { name, type: 'symlink', linkname };
-      return path.endsWith('/') ? { name, type: 'directory' } : { name, content: elf('amd64') };
-    });
-    expect(await read(await archive(entries))).toMatchObject({ version, programs: ['etcd', 'etcdctl'] });
-  });
+  it.each(['3.3.27', '3.4.45'])(
+    'is accepted with the many documents and the symlink of the official %s',
+    async (version) => {
+      const top = `etcd-v${version}-linux-amd64`;
+      const entries: Entry[] = [
+        ...['etcd', 'etcdctl'].map((name) => ({ name: `${top}/${name}`, content: elf('amd64') })),
+        { name: `${top}/Documentation/`, type: 'directory' },
+        { name: `${top}/Documentation/README.md`, type: 'symlink', linkname: 'docs.md' },
+        ...Array.from({ length: 230 }, (_, at) => ({
+          name: `${top}/Documentation/op-guide/${at}.md`,
+          content: 'text',
+        })),
+      ];
+      expect(await read(await archive(entries))).toMatchObject({ version, programs: ['etcd', 'etcdctl'] });
+    },
+  );
 
   it('may have a folder whose name has no version', async () => {
     const found = await read(await archive(usual('my-etcd')));
