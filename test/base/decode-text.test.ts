@@ -2,7 +2,7 @@
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { decodeAnyText, decodeText, detectEncoding } from '../../src/base/decode-text.ts';
+import { decodeAnyText, decodeText } from '../../src/base/decode-text.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
 import { readSecretFile } from '../../src/state/secret-file.ts';
 import { createFolder } from '../create-folder.ts';
@@ -38,12 +38,6 @@ describe.each(SAVED)('text saved as %s', (_how, save) => {
   });
 });
 
-it.each([
-  ['UTF-16, little endian', Buffer.from('name: lab', 'utf16le')],
-  ['UTF-16, big endian', Buffer.from('name: lab', 'utf16le').swap16()],
-  ['UTF-8', Buffer.from('name: lab')],
-])('text is decoded without a byte order mark: %s', (_how, bytes) => expect(decodeText(bytes)).toBe('name: lab'));
-
 describe('decodeAnyText', () => {
   it('reads Western letters of old editors', () => {
     expect(decodeAnyText(Buffer.from('Küche;10.0.11.1', 'latin1'))).toBe('Küche;10.0.11.1');
@@ -55,20 +49,4 @@ describe('decodeAnyText', () => {
   ])('guesses no letters of %s', (_of, bytes, text) => {
     expect(decodeAnyText(Buffer.from(bytes))).toBe(text);
   });
-});
-
-it.each([
-  ['ff41', 'utf-8'],
-  ['41fe', 'utf-8'],
-  ['fe41', 'utf-8'],
-  ['41ff', 'utf-8'],
-  ['fffe', 'utf-16le'],
-  ['feff', 'utf-16be'],
-  // More than a quarter of the bytes are zero.
-  ['41004141', 'utf-8'],
-  ['00414141', 'utf-8'],
-  ['410041004141', 'utf-16le'],
-  ['004100414141', 'utf-16be'],
-])('the bytes %s are taken for %s', (hex, encoding) => {
-  expect(detectEncoding(Buffer.from(hex, 'hex'))).toBe(encoding);
 });

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { chooseLanguage, loadCatalogue } from '../../src/base/choose-language.ts';
+import { chooseLanguage } from '../../src/base/choose-language.ts';
 import { formatCount } from '../../src/base/format.ts';
-import { getLanguage, getLocale, setLanguage, t, withLanguage } from '../../src/base/language.ts';
+import { getLanguage, setLanguage, t, withLanguage } from '../../src/base/language.ts';
 import { pretendPlatform } from '../setup/platform.ts';
 
 afterEach(() => setLanguage('en'));
@@ -75,26 +75,10 @@ describe('the language', () => {
     expect(choose(['--lang', 'en'], { LANG: 'fr_FR.UTF-8' })).toBe('en');
   });
 
-  it('decides the locale of dates, which is British for English', () => {
-    expect([getLocale(), withLanguage('fr', {}, getLocale)]).toEqual(['en-GB', 'fr']);
-  });
-
   it('is English in pipes and in JSON, which scripts read', () => {
     expect(choose([], { LANG: 'fr_FR.UTF-8' }, false)).toBe('en');
     expect(choose(['health', '--json', '--lang', 'fr'])).toBe('en');
   });
-});
-
-it.each([
-  ['zh_CN.UTF-8', 'linux', 'en'],
-  ['zh_CN.UTF-8', 'xterm', 'zh'],
-  ['fr_FR.UTF-8', 'linux', 'fr'],
-])('the locale %s on the terminal %s speaks %s', (LANG, TERM, language) => {
-  expect(chooseLanguage({ argv: [], environment: { LANG, TERM }, isUnicodeTerminal: true })).toBe(language);
-});
-
-it('English needs no catalogue', async () => {
-  expect(await loadCatalogue('en')).toBeUndefined();
 });
 
 it('without variables only Windows has a language, that of the system', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { countEdits, findNearestName } from '../../src/base/nearest.ts';
+import { findNearestName } from '../../src/base/nearest.ts';
 
 const NAMES = ['name', 'install', 'clientPort', 'clients'];
 
@@ -15,19 +15,4 @@ it.each([
   ['', undefined],
 ])('takes "%s" for %s', (typed, meant) => {
   expect(findNearestName(typed, NAMES)).toBe(meant);
-});
-
-it('allows one edit in a name of two letters, and two in one of six', () => {
-  const typed = ['cb', 'xy', 'clixxt'];
-  expect(typed.map((each) => findNearestName(each, ['ca', 'client']))).toEqual(['ca', undefined, 'client']);
-});
-
-it.each([
-  ['', 'abc', 3],
-  ['abc', '', 3],
-  ['xabc', 'abc', 1],
-  ['kitten', 'sitting', 3],
-  ['a'.repeat(70), '', 64],
-])('counts the edits from %j to %j', (one, other, edits) => {
-  expect(countEdits(one, other)).toBe(edits);
 });

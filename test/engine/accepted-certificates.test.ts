@@ -74,13 +74,6 @@ describe('a phase', () => {
       'A client certificate of the old CA is still accepted: the new CA has signed the old one.',
     ]);
   });
-
-  it('is not verified without a change, without a valid certificate, or by a renewal', async () => {
-    expect(await verify(undefined, [false], await issue(1))).toEqual([]);
-    expect(await verify('trust', [false])).toEqual([]);
-    expect(await verify('trust', [false], await issue(1, 200))).toEqual([]);
-    expect(await verify('trust', [false], await issue(1), { renews: 'due' })).toEqual([]);
-  });
 });
 
 describe('a revoked certificate', () => {

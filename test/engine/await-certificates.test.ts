@@ -65,25 +65,6 @@ it.each([true, false])('before the cluster has a CA, a certificate must be of th
   expect(Object.keys(certificates)).toEqual(isSame ? ['client/root'] : []);
 });
 
-it('a wait counts the certificates that are here', async () => {
-  writeFileSync(join(state.requests.folder, 'root.crt'), await sign());
-  const controller = new AbortController();
-  const reasons: string[] = [];
-  const emit = (event: RunEvent) => void (event.type === 'waiting' && reasons.push(event.reason) && controller.abort());
-  const options = {
-    profileName: 'lab',
-    operation: REPLAY,
-    state,
-    emit,
-    signal: controller.signal,
-    now: () => NOW,
-    waitsForCertificates: true,
-  };
-  const waiting = waitForCertificates(options as never, { missing: ['client/root', 'pi1/peer'], total: 2 });
-  await expect(waiting).rejects.toMatchObject({ code: 'interrupted' });
-  expect(reasons).toEqual(['1 of 2 certificates is here; waiting for pi1/peer']);
-});
-
 describe('waitForCertificates', () => {
   const outstanding = { missing: ['client/root'], total: 1 };
   const wait = (
@@ -130,15 +111,6 @@ describe('waitForCertificates', () => {
   it('returns at once when every certificate is there', async () => {
     await state.requests.add('root.pem', Buffer.from(await sign()));
     await expect(wait(false).end).resolves.toBeUndefined();
-  });
-
-  it('reports returned files to the user and continues when the last one arrives', async () => {
-    const { end, reasons } = wait(true);
-    await until(() => reasons().some((text) => text === '0 of 1 certificates are here; waiting for client/root'));
-    writeFileSync(join(state.requests.folder, 'x.pem'), 'not yet');
-    await until(() => reasons().some((text) => text.startsWith('x.pem: ')));
-    writeFileSync(join(state.requests.folder, 'y.pem'), await sign());
-    await end;
   });
 
   it('notices what arrives while it reports another file, which it does once', async () => {

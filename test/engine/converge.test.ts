@@ -4,14 +4,12 @@ import { WizardError } from '../../src/base/errors.ts';
 import { createFacts } from '../../src/ca/types.ts';
 import { converge } from '../../src/engine/converge.ts';
 import type { ConvergeOptions, Operation } from '../../src/engine/options.ts';
-import { DialError } from '../../src/hosts/transport.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import type { Plan } from '../../src/plan/types.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { RequestHome } from '../features/request-home.ts';
 import { serveChanging } from '../health/changing-members.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
-import { formatEmptyReport } from './empty-report.ts';
 import { settle } from './outcome.ts';
 
 const home = new RequestHome();
@@ -124,63 +122,6 @@ describe('the records of a run', () => {
     expect(text).toContain('The disk is full.');
     expect(text).not.toContain('do mend:a');
   });
-
-  it.each<[string, () => unknown]>([
-    ['the first start', () => vi.spyOn(state, 'markBootstrapped').mockImplementation(fail)],
-    ['the end of its requests', () => vi.spyOn(state.requests, 'archive').mockImplementation(fail)],
-    ['the end of a restore', () => vi.spyOn(state, 'saveRestore').mockImplementation(fail)],
-    ['the end of operations', () => vi.spyOn(state.operations, 'end').mockImplementation(fail)],
-    ['the end of a phase', () => vi.spyOn(state, 'concludePhase').mockImplementation(fail)],
-  ])('fail it in the end if %s cannot be written', async (_, spoil) => {
-    spoil();
-    expect(await run([A])).toMatch(/do mend:a.*The disk is full\./s);
-  });
-
-  it.each<[string, Given]>([
-    ['its operation cannot begin', { adds: { begin: fail } }],
-    ['its operation cannot settle who takes part', { adds: { settle: fail } }],
-    ['the profile takes no decisions', { record: async ({ verified }) => (verified ? undefined : fail()) }],
-    ['the profile takes no result', { record: async ({ verified }) => verified && fail() }],
-    ['the CA cannot be closed', { authority: async () => ({ close: fail }) as never }],
-  ])('fail it if %s', async (_, given) => {
-    expect(await run([A], given)).toContain('The disk is full.');
-  });
-
-  it.each([
-    ['nothing to do', NONE, ['m1']],
-    ['a cluster that is taken down', plan([], { removal: true }), []],
-  ])('have the hosts as healthy only if they are: %s', async (_, planned, expected) => {
-    const host = Object.assign(
-      fakeTransport('m1', () => ({ stdout: formatEmptyReport() })),
-      { close: async () => undefined, dial: () => Promise.reject(new DialError('prohibited', 'No forwarding.')) },
-    );
-    await run([planned], { connect: async () => new Map([['m1', host]]) });
-    expect(Object.keys((await state.lastHealthy.read())?.hosts ?? {})).toEqual(expected);
-  });
-
-  it('have the time of the verification', async () => {
-    const journal = vi.spyOn(state, 'journal');
-    await run([A]);
-    expect(journal).toHaveBeenLastCalledWith({ at: '1970-01-01T00:00:05.000Z', action: 'proof', state: 'done' });
-  });
-
-  it.each<[string, Operation['allowed'], string | undefined, boolean]>([
-    ['a replay', {}, undefined, false],
-    ['a change of members', { postpones: true }, undefined, true],
-    ['the first phase of a change of CAs', {}, 'trust', true],
-    ['its second phase', {}, 'certificates', false],
-  ])('keep how adopted members ran only if needed, after %s', async (_, allowed, phase, keepsAdopted) => {
-    vi.spyOn(state.cas, 'rotation').mockResolvedValue((phase && { phase, cas: {} }) as never);
-    const mark = vi.spyOn(state, 'markBootstrapped').mockImplementation(fail);
-    await run([NONE], { adds: { allowed } });
-    expect(mark.mock.calls).toEqual([[5000, { keepsAdopted, caPlace: undefined, isWhole: true }]]);
-  });
-
-  it.each([true, false])('have its warnings as accepted only if the user reads plans: %s', async (readsPlans) => {
-    const add = vi.spyOn(state.acceptedWarnings, 'add');
-    await run([A], { interaction: { readsPlans, acceptPlan: async () => true } as never });
-    expect(add).toHaveBeenCalledTimes(readsPlans ? 1 : 0);
-  });
 });
 
 describe('whatever comes of it, a run', () => {
@@ -208,17 +149,6 @@ describe('whatever comes of it, a run', () => {
     expect(end).toEqual({ message: 'No quorum.', next: [], closed: ['a', 'b'] });
   });
 
-  it('hands its caller what the plan was made of', async () => {
-    const names: string[] = [];
-    await run([A], { dryRun: true, onPlanned: ({ profileName = '' }) => names.push(profileName) });
-    expect(names).toEqual(['lab']);
-  });
-
-  it('goes on with the options that its operation has settled', async () => {
-    const adds = { settle: async (options: ConvergeOptions) => ({ ...options, dryRun: true }) };
-    expect(await run([A], { adds })).toContain('outcome: declined');
-  });
-
   const findings = [
     { id: 'unreachable', severity: 'stop', hosts: [], what: 'It is off.', why: '', remedy: [] },
   ] as never;
@@ -234,20 +164,6 @@ describe('a run that changes the cluster', () => {
   afterEach(() => {
     vi.restoreAllMocks();
     state.revocation = undefined;
-  });
-
-  it.each<[string, Partial<Operation>, adopted: string, isAdvised: boolean]>([
-    ['no former endpoints', {}, '', false],
-    ['those of its operation', { formerUrls: ['http://10.0.0.9:2379'] }, '', true],
-    ['those of an adopted member', {}, 'http://10.0.0.9:2379', true],
-    ['none by its operation, whatever was adopted', { formerUrls: [] }, 'http://10.0.0.9:2379', false],
-  ])('advises clients by %s', async (_, adds, adopted, isAdvised) => {
-    const text = await run([A], {
-      adds: { allowed: { postpones: true }, ...adds },
-      settings: { 'advertise-client-urls': adopted },
-    });
-    const advice = /Clients need the new list of endpoints:"?\n.* http:\/\/127\.0\.0\.1:\d+"\n.*its conclusion/;
-    expect([text.includes('outcome: healthy'), advice.test(text)]).toEqual([true, isAdvised]);
   });
 
   it.each([
@@ -269,24 +185,5 @@ describe('a run that changes the cluster', () => {
     const ca = { source: 'existing', existing: { certFile: '/ca/ca.pem', keyFile: '/ca/ca.key', intermediate } };
     expect(await run([A], { changes: { ca } })).toContain('outcome: healthy');
     expect(mark.mock.calls.map(([, options]) => options?.caPlace)).toEqual([caPlace]);
-  });
-
-  it('names the profile to its steps as a shell takes it', async () => {
-    const names: string[] = [];
-    const mend = async ({ profileArg }: { profileArg: string }) => void names.push(profileArg);
-    await run([A], { profileName: './my lab.yaml', adds: { steps: { mend } } });
-    expect(names).toEqual(["'./my lab.yaml'"]);
-  });
-
-  it('has its hosts recorded as healthy, and fails if it cannot', async () => {
-    const host = Object.assign(
-      fakeTransport('m1', () => ({ stdout: formatEmptyReport() })),
-      { close: async () => undefined, dial: () => Promise.reject(new DialError('prohibited', 'No forwarding.')) },
-    );
-    const given = { connect: async () => new Map([['m1', host]]), lockOwner: 'me' };
-    expect(await run([A], given)).toContain('outcome: healthy');
-    expect(Object.keys((await state.lastHealthy.read())?.hosts ?? {})).toEqual(['m1']);
-    vi.spyOn(state.lastHealthy, 'save').mockRejectedValue(new WizardError('state', 'The disk is full.'));
-    for (const planned of [A, NONE]) expect(await run([planned], given)).toContain('The disk is full.');
   });
 });

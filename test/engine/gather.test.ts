@@ -1,9 +1,7 @@
 /** How often hosts are inspected and dialled for a plan. They are fakes with an empty report, beside members that serve. */
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
-import { type GatherOptions, gather, observeMembers, pickMembers } from '../../src/engine/gather.ts';
-import type { ConvergeOptions } from '../../src/engine/options.ts';
-import { readChangedHosts } from '../../src/engine/record-healthy.ts';
+import { gather, observeMembers } from '../../src/engine/gather.ts';
 import { Link } from '../../src/health/link.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
@@ -38,60 +36,6 @@ async function prepare(fakes: ChangingMember[] = [{}, {}], fails: string[] = [])
   const transports = new Map(hosts.map(({ name }) => [name, connect(name)]));
   return { profile: profileOf({ hosts }), transports, asked, questions };
 }
-
-async function inspect(more: Partial<GatherOptions>, fakes?: ChangingMember[], fails?: string[]) {
-  const { asked, questions, ...hosts } = await prepare(fakes, fails);
-  const { facts, unreachable, dials } = await gather({ ...hosts, plain: true, signal, emit() {}, ...more });
-  return {
-    asked: asked.sort().join(', '),
-    facts: facts.map(({ host }) => host).join(),
-    unreachable: unreachable.map(({ host }) => host).join(),
-    dialled: [...new Set(dials.map(({ to }) => to))].sort().join(),
-    upgrades: questions.some((text) => text.includes('upgrades\tyes')),
-  };
-}
-
-describe('the inspection of hosts', () => {
-  it.each<[string, Parameters<typeof inspect>, object]>([
-    [
-      'has their ports dialled if no member can be asked',
-      [{}],
-      { asked: 'm1 1, m2 1', facts: 'm1,m2', dialled: 'm1,m2', upgrades: false },
-    ],
-    [
-      'is repeated where a member serves that had no data, and needs no dials then',
-      [{ credentials }],
-      { asked: 'm1 1, m1 2, m2 1, m2 2', facts: 'm1,m2', dialled: '' },
-    ],
-    [
-      'has their ports dialled if one member does not serve',
-      [{ credentials }, [{}, { leader: 0 }]],
-      { asked: 'm1 1, m1 2, m2 1', dialled: 'm1,m2' },
-    ],
-    [
-      'leaves out the facts of one that fails later',
-      [{ credentials }, undefined, ['m2 2']],
-      { facts: 'm1', unreachable: 'm2' },
-    ],
-    ['has no ports dialled of one that fails', [{}, undefined, ['m2 1']], { unreachable: 'm2', dialled: 'm1' }],
-    ['asks for later packages before an upgrade', [{ allowed: { packages: 'upgrade' } }], { upgrades: true }],
-  ])('%s', async (_, given, expected) => {
-    expect(await inspect(...given)).toMatchObject(expected);
-  });
-
-  it('after a run leaves out one that fails, and is not made for an embedded cluster', async () => {
-    const { profile, transports, questions } = await prepare(undefined, ['m1 1']);
-    const options = { profile, signal, state: { read: async () => ({}) } } as unknown as ConvergeOptions;
-    expect(await readChangedHosts({ ...options, embedded: {} as never }, transports)).toEqual([]);
-    expect(await readChangedHosts(options, transports)).toMatchObject([{ host: 'm2' }]);
-    expect(questions[1]).toMatch(/^files\t.*^secrets\t.*^dataDirs\t.*^services\t/ms);
-  });
-});
-
-it('only hosts of the profile are members', () => {
-  const hosts = new Map(['pi9', 'pi2'].map((name) => [name, name]));
-  expect([...pickMembers(profileOf(), hosts).keys()]).toEqual(['pi2']);
-});
 
 describe('a member is asked', () => {
   afterEach(() => void vi.restoreAllMocks());

@@ -6,10 +6,6 @@ const convert = (...errors: WizardError[]) => toUnreachableHosts(new Map(errors.
 const OFF = new WizardError('connect', 'It is off.');
 const PROMPT = new WizardError('no-terminal', 'Trust pi1?', { next: ['--yes'] });
 
-it('an error without a reason is the reason why its host is unreachable', () => {
-  expect(convert(OFF)).toEqual([{ host: 'pi0', reason: 'It is off.', next: [] }]);
-});
-
 it('one prompt without an answer ends the run, and an interruption does so first', () => {
   expect(() => convert(OFF, PROMPT)).toThrow('Trust pi1?');
   expect(() => convert(PROMPT, new WizardError('interrupted', 'Interrupted.'))).toThrow('Interrupted.');

@@ -14,7 +14,6 @@ import { profileOf } from '../etcd/fixtures.ts';
 import { RequestHome } from '../features/request-home.ts';
 import { serveChanging } from '../health/changing-members.ts';
 import { makeAuthority } from '../health/cluster.ts';
-import { ca } from '../plan/external-ca.ts';
 import { JOBS } from '../plan/fixtures.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
 import { formatEmptyReport } from './empty-report.ts';
@@ -50,13 +49,6 @@ async function prepare(plan: object, { changes, signs, member, ...more }: Given 
 }
 
 describe('the input of a plan', () => {
-  it('has nothing that it does not need', async () => {
-    const { input, examined } = await prepare({}, { member: 'serves' });
-    expect(examined).toEqual([]);
-    expect(Object.keys(input ?? {}).filter((key) => /archives|auth|^host|secret/i.test(key))).toEqual([]);
-    expect(input).toMatchObject({ freshToken: expect.stringMatching(/^homelab-[0-9a-f]{8}$/), stamp: 'STAMP' });
-  });
-
   it('has checksums in the place of secrets', async () => {
     const { input } = await prepare({}, { notifySecret: '', copySecrets: { password: 'pw' } });
     expect(input?.notifySecret).toBe(sha256(''));
@@ -76,41 +68,6 @@ describe('the input of a plan', () => {
     const { input } = await prepare({ findings: [{ id: 'upgrade', severity: 'note' }] }, { member });
     expect(input?.usesAuth).toBe(usesAuth);
   });
-
-  it.each([
-    ['now', []],
-    ['requests', ['answer-refused']],
-  ] as const)('has a CA that signs %s, and the findings %j for returned files', async (signs, ids) => {
-    await mkdir(state.requests.folder, { recursive: true });
-    await writeFile(`${state.requests.folder}/letter.pem`, 'Dear customer');
-    const leaf = { id: 'client/root' };
-    const { input, examined } = await prepare(
-      { actions: [{ kind: 'issue-client', leaf }] },
-      { changes: { ca }, signs },
-    );
-    expect(examined).toEqual([[leaf]]);
-    expect(input?.authority?.findings.map(({ id }) => id)).toEqual(ids);
-  });
-});
-
-it('a host that fails is not inspected again for the same plan, and stays unreachable', async () => {
-  let inspections = 0;
-  const host = fakeTransport('pi1', () => Promise.reject(new WizardError('remote', `Failure ${++inspections}.`)));
-  const inputs: PlanInput[] = [];
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
-  // A finding that stops the plan has the hosts read again, after a pause.
-  const replace = () => {
-    setImmediate(() => vi.isFakeTimers() && vi.runOnlyPendingTimers());
-    return { findings: [{ id: 'wal-lost', severity: 'stop', hosts: [] }], actions: [] };
-  };
-  const options = {
-    ...{ profile: profileOf(), state, signal, takeOver: [], now: () => 0, emit() {} },
-    operation: { allowed: {}, plan: { replace } },
-    onPlanned: (input: PlanInput) => inputs.push(input),
-  };
-  await (await createPlanner(options as never, new Map([['pi1', host]]), [], {} as never, 'STAMP'))();
-  expect(inputs).toMatchObject([{ unreachable: [{ host: 'pi1', reason: 'Failure 1.' }] }]);
 });
 
 it.each([

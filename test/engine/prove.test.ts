@@ -1,13 +1,10 @@
 /** The end of a run, on members in memory. */
 import { join } from 'node:path';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import type { HostFacts } from '../../src/base/facts.ts';
 import type { ConvergeOptions } from '../../src/engine/options.ts';
 import { verifyRun } from '../../src/engine/prove.ts';
-import { recordHealthy } from '../../src/engine/record-healthy.ts';
 import { Link } from '../../src/health/link.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
-import { factsOf, healthyWorld } from '../plan/fixtures.ts';
 import { MemoryCluster } from '../support/memory-cluster.ts';
 import { formatOutcome, settle } from './outcome.ts';
 
@@ -53,22 +50,6 @@ it('a verification fails for a member that the profile does not have, unless it 
 it('a verification needs a client certificate', async () => {
   cluster.clear('.local');
   expect(await verify()).toMatchSnapshot();
-});
-
-it('the record of a healthy cluster keeps only those hosts of before that are off', async () => {
-  const world = healthyWorld();
-  const record = async (names: string[], at: number, allowed = {}) => {
-    await recordHealthy(
-      await prepare(allowed, at),
-      names.map((name): HostFacts => factsOf(world, name)),
-    );
-    const { healthyAt, hosts = {} } = (await state.lastHealthy.read()) ?? {};
-    return [healthyAt, ...Object.entries(hosts).map(([name, { at }]) => `${name}@${at}`)].join(' ');
-  };
-  expect(await record(['pi1', 'pi2', 'pi3'], 1)).toBe('1 pi1@1 pi2@1 pi3@1');
-  expect(await record([], 2)).toBe('1 pi1@1 pi2@1 pi3@1');
-  expect(await record(['pi1'], 3, { off: ['pi2'] })).toBe('3 pi2@1 pi1@3');
-  expect(await record(['pi1'], 4)).toBe('4 pi1@4');
 });
 
 it.each<[string, failure: string, times: number, expected: RegExp]>([

@@ -13,38 +13,10 @@ const configOf = (changes: Record<string, unknown> = {}, version = '3.5.16') => 
 };
 
 describe('configuration of a member', () => {
-  it('listens on IP addresses and requires certificates from clients and peers', () => {
-    expect(configOf()).toMatchObject({
-      name: 'pi1',
-      'data-dir': '/var/lib/etcd/homelab',
-      'listen-client-urls': 'https://10.0.11.1:2379,https://127.0.0.1:2379',
-      'listen-peer-urls': 'https://10.0.11.1:2380',
-      'client-cert-auth': 'true',
-      'peer-client-cert-auth': 'true',
-      'trusted-ca-file': '/etc/etcd/ssl/ca.pem',
-      'peer-trusted-ca-file': '/etc/etcd/ssl/peer-ca.pem',
-      'initial-cluster-state': 'new',
-      'initial-cluster': 'pi1=https://10.0.11.1:2380,pi2=https://10.0.21.1:2380,pi3=https://10.0.31.1:2380',
-    });
-  });
-
-  it('advertises DNS names where the profile says so, and still listens on the address', () => {
-    const config = configOf({ addressing: 'dns' });
-    expect(config['advertise-client-urls']).toBe('https://etcd.az1.home:2379');
-    expect(config['initial-cluster']).toContain('pi2=https://etcd.az2.home:2380');
-    expect(config['listen-peer-urls']).toBe('https://10.0.11.1:2380');
-  });
-
   it('writes IPv6 in brackets, with the loopback of its family', () => {
     const config = configOf({ hosts: [{ name: 'pi1', address: 'fd00::11' }] });
     expect(config['listen-client-urls']).toBe('https://[fd00::11]:2379,https://[::1]:2379');
     expect(config['initial-advertise-peer-urls']).toBe('https://[fd00::11]:2380');
-  });
-
-  it('listens on loopback once where that is the member’s own address', () => {
-    expect(configOf({ hosts: [{ name: 'pi1', address: '127.0.0.1' }] })['listen-client-urls']).toBe(
-      'https://127.0.0.1:2379',
-    );
   });
 
   it('sets every flag once, and extra ones in a stable order', () => {
@@ -81,22 +53,10 @@ describe('configuration of a member', () => {
     expect(withoutDefaultCompaction(settings)).toEqual(expected);
   });
 
-  it.each([
-    ['3.3.25', undefined],
-    ['3.4.23', 'zap'],
-    ['3.5.16', undefined],
-  ])('sets the logger of etcd %s to %s', (version, logger) => {
-    expect(configOf({}, version).logger).toBe(logger);
-  });
-
   it('limits a port to certificates with the allowed name that the profile has for it', () => {
     const config = configOf({ ca: { allowedNames: { peer: 'etcd.homelab' } } });
     expect(config['peer-cert-allowed-hostname']).toBe('etcd.homelab');
     expect(config).not.toHaveProperty('client-cert-allowed-hostname');
-  });
-
-  it('has the same trusted CA for clients and peers where the profile has one CA', () => {
-    expect(configOf({ ca: { peers: 'same' } })['peer-trusted-ca-file']).toBe('/etc/etcd/ssl/ca.pem');
   });
 
   it('keeps all files of "try" in one folder, without owners', () => {

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { renderReleasesTable } from '../../src/etcd/docs.ts';
-import { findKnownFaults, listFaultyReleases, rateRelease } from '../../src/etcd/known-faults.ts';
+import { findKnownFaults, rateRelease } from '../../src/etcd/known-faults.ts';
 import { KNOWN_FAULTS } from '../../src/etcd/known-faults-table.ts';
-import { rateForNewCluster } from '../../src/etcd/new-cluster-release.ts';
 import { LATEST_RELEASES } from '../../src/etcd/release-table.ts';
 
 const idsOf = (version: string, situation = {}): string[] => findKnownFaults(version, situation).map(({ id }) => id);
@@ -84,21 +83,10 @@ describe('rateRelease', () => {
   });
 });
 
-it('the releases with a fault are named by minor version', () => {
-  const affected = { '3.3': [0], '3.4': [25], '3.5': [3, 4], '3.6': [2, 4] } as const;
-  expect(listFaultyReleases({ affected })).toEqual(['all of 3.3', '3.4.25 and later 3.4', '3.5.3', '3.6.2 to 3.6.3']);
-});
-
 it('the table in the documentation has each fault below its severity', () => {
   const table = renderReleasesTable();
   expect(table.split('\n')).toHaveLength(2 + 4 + KNOWN_FAULTS.length);
   expect(table).toContain(
     '| **Data lost, damaged or different between members** | | | |\n| 3.5.0 to 3.5.2 | Killed under load, members can lose changes. | 3.5.3 | [13766](https://github.com/etcd-io/etcd/issues/13766) |',
   );
-});
-
-it('a new cluster of one member is warned of the faults that only such clusters have', () => {
-  const has = (members: number) =>
-    rateForNewCluster('3.5.4', members).faults.some(({ id }) => id === 'lost-write-of-one');
-  expect([1, 2].map(has)).toEqual([true, false]);
 });

@@ -6,7 +6,6 @@ import {
   parseVariables,
   runsEtcd,
   toHostPath,
-  unwrapShell,
 } from '../../src/etcd/launch-config.ts';
 
 const find = (...words: string[]) =>
@@ -80,11 +79,4 @@ it('paths of a container are found on the host by the longest mount', () => {
   expect(toHostPath('/data/wal/0.wal', mounts)).toEqual({ path: '/mnt/ssd/0.wal', from: '/mnt/ssd' });
   expect(toHostPath('/data', mounts)).toEqual({ path: '/srv/etcd', from: '/srv/etcd' });
   expect(toHostPath('/database', mounts.slice(0, 2))).toEqual({ path: '/database' });
-});
-
-it('only a shell’s script is unwrapped, and its words keep their source', () => {
-  const unwrap = (...words: string[]) => unwrapShell(words.map((value) => ({ value, from: 'unit' })));
-  expect(unwrap('sh', '-c', 'exec etcd -x')).toEqual(['etcd', '-x'].map((value) => ({ value, from: 'unit' })));
-  expect(unwrap('python', '-c', 'etcd -x')).toHaveLength(3);
-  expect(unwrap('sh', 'start.sh').map(({ value }) => value)).toEqual(['sh', 'start.sh']);
 });

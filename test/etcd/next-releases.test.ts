@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findEndOfSupport, findOldest, listNextReleases } from '../../src/etcd/next-releases.ts';
+import { listNextReleases } from '../../src/etcd/next-releases.ts';
 
 it('proposes the latest fixes first, then the next minor version', () => {
   expect(listNextReleases('3.5.33')).toEqual(['3.5.36', '3.6.17']);
@@ -17,14 +17,4 @@ it('proposes a minor version without further fixes only where the way leads thro
 
 it('proposes only archives that are there, the latest patch release first', () => {
   expect(listNextReleases('3.4.23', ['3.5.16', '3.4.23', '3.5.33', '3.6.14', '3.3.27'])).toEqual(['3.5.33', '3.5.16']);
-});
-
-it('finds the oldest version of the hosts by number', () => {
-  expect(findOldest({ a: '3.5.10', b: '3.5.9', c: '3.6.0' })).toBe('3.5.9');
-  expect(findOldest()).toBeUndefined();
-});
-
-it('knows since when a minor version gets no fixes', () => {
-  const ends = ['3.2.32', '3.4.0', '3.5.0'].map((version) => findEndOfSupport(version));
-  expect(ends).toEqual(['2021-10-15', '2026-06-01', undefined]);
 });

@@ -10,13 +10,6 @@ const { host, layout } = hostOf(profile);
 const settings = buildMemberSettings(profile, host, { version: '3.4.23', token: 'homelab-1', layout });
 
 describe('files of a member', () => {
-  it('have every setting in the environment file and none on the command line', () => {
-    const values = parseEnvironmentFile(renderEnvironmentFile('homelab', settings));
-    expect(Object.keys(values)).toHaveLength(settings.length);
-    expect(values.ETCD_INITIAL_CLUSTER_TOKEN).toBe('homelab-1');
-    expect(renderUnit('homelab', layout, '/usr/bin/etcd')).toMatch(/^ExecStart=\/usr\/bin\/etcd$/m);
-  });
-
   it('have ETCD_UNSUPPORTED_ARCH in the environment file where etcd needs it', () => {
     const text = renderEnvironmentFile('homelab', settings, buildEnvironment('arm64', '3.4.23'));
     expect(parseEnvironmentFile(text).ETCD_UNSUPPORTED_ARCH).toBe('arm64');

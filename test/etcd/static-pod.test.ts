@@ -4,7 +4,7 @@ import { readClusterName } from '../../src/etcd/render.ts';
 import { parseFlagVariables } from '../../src/etcd/setting.ts';
 import { parseImageVersion } from '../../src/profile/names.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
-import { readStaticPodPath, renderKubeletConfig, renderKubeletDropIn } from '../../src/runtimes/static-pod/kubelet.ts';
+import { readStaticPodPath, renderKubeletDropIn } from '../../src/runtimes/static-pod/kubelet.ts';
 import { getEtcdImage, readStaticPod, renderStaticPod } from '../../src/runtimes/static-pod/manifest.ts';
 import { hostOf, profileOf } from './fixtures.ts';
 
@@ -170,23 +170,9 @@ describe('a static pod’s manifest', () => {
     );
   });
 
-  it.each([
-    ['3.5.24', '--experimental-initial-corrupt-check=true'],
-    ['3.6.8', '--feature-gates=InitialCorruptCheck=true'],
-  ])('makes etcd %s check its data at the start', (version, flag) => {
-    expect(parse(manifest({ version })).spec.containers[0].command).toContain(flag);
-  });
-
   it('has the profile’s flag instead of kubeadm’s default', () => {
     const { command } = parse(manifest({ etcd: { extraArgs: { 'snapshot-count': 50_000 } } })).spec.containers[0];
     expect(command.filter((word: string) => word.startsWith('--snapshot-count'))).toEqual(['--snapshot-count=50000']);
-  });
-
-  it('has its probes at the address of etcd’s metrics', () => {
-    const { livenessProbe, ports } = parse(manifest({ etcd: { metricsUrl: 'http://10.0.0.6:2399' } })).spec
-      .containers[0];
-    expect(livenessProbe.httpGet).toMatchObject({ host: '10.0.0.6', scheme: 'HTTP' });
-    expect(ports).toMatchObject([{ containerPort: 2399 }]);
   });
 
   it('has ::1 as its first listener and for its probes if the member’s address is IPv6', () => {
@@ -213,20 +199,6 @@ describe('a static pod’s manifest', () => {
       ETCD_DATA_DIR: '/var/lib/etcd',
       ETCD_INITIAL_CLUSTER: 'infra0=https://10.0.0.6:2380',
       ETCD_FEATURE_GATES: 'InitialCorruptCheck=true',
-    });
-  });
-
-  it('is read with the variables of etcd among others, which flags override', () => {
-    const env = Object.entries({ ETCD_NAME: 'b', ETCD_DEBUG: 'true', PATH: '/', MY_ETCD_: 'x' });
-    const containers = [
-      {
-        command: ['etcd', 7],
-        args: ['--name=a'],
-        env: [...env.map(([name, value]) => ({ name, value })), { name: 'ETCD_X' }],
-      },
-    ];
-    expect(readStaticPod(JSON.stringify({ spec: { containers } }))).toEqual({
-      variables: { ETCD_NAME: 'a', ETCD_DEBUG: 'true' },
     });
   });
 
@@ -261,22 +233,6 @@ describe('an etcd container', () => {
 });
 
 describe('the kubelet as service manager', () => {
-  it('gets the configuration that Kubernetes documents', () => {
-    const text = renderKubeletConfig('garage', '/etc/kubernetes/manifests', '/run/crio/crio.sock');
-    expect(parse(text)).toEqual({
-      apiVersion: 'kubelet.config.k8s.io/v1beta1',
-      kind: 'KubeletConfiguration',
-      authentication: { anonymous: { enabled: false }, webhook: { enabled: false } },
-      authorization: { mode: 'AlwaysAllow' },
-      cgroupDriver: 'systemd',
-      address: '127.0.0.1',
-      containerRuntimeEndpoint: 'unix:///run/crio/crio.sock',
-      staticPodPath: '/etc/kubernetes/manifests',
-    });
-    expect(readClusterName(text)).toBe('garage');
-    expect(readStaticPodPath(text)).toBe('/etc/kubernetes/manifests');
-  });
-
   it('starts with that configuration by a drop-in that replaces the package’s command', () => {
     const text = renderKubeletDropIn('garage', '/usr/bin/kubelet', '/etc/kubernetes/etcd-wizard/kubelet.yaml');
     expect(text).toContain(

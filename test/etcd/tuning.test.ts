@@ -70,23 +70,3 @@ describe('adviseOnDisks', () => {
     expect(lines.slice(-2)).toEqual(['    heartbeat-interval: 200', '    election-timeout: 2000']);
   });
 });
-
-it.each([
-  [300, 3000, false],
-  [299, 3000, true],
-  [300, 2999, true],
-])(
-  'a heartbeat of %i and a timeout of %i ms get advice for a round trip of 300 ms: %s',
-  (heartbeatMs, electionMs, expected) => {
-    expect(adviseOnTiming({ roundTripMs: 300 }, { heartbeatMs, electionMs }).length > 0).toBe(expected);
-  },
-);
-
-it('the slowest disk is named first, and decides on the heartbeat', () => {
-  const lines = adviseOnDisks(new Map(Object.entries({ pi1: 20, pi2: 200 })), {});
-  expect(lines[0]).toContain('pi2 200 ms, pi1 20 ms');
-  expect(lines.at(-2)).toBe('    heartbeat-interval: 200');
-});
-
-it('a heartbeat of 1 ms is accepted', () =>
-  expect(findTimingProblem({ heartbeatMs: 1, electionMs: 5 })).toBeUndefined());

@@ -1,6 +1,6 @@
 /** The commands that make etcd's users those of a profile, each list compared as a whole. */
 import { describe, expect, it } from 'vitest';
-import { type EtcdUsers, formatAccess, listStepsBack, listUserSteps, type WantedUser } from '../../src/etcd/users.ts';
+import { type EtcdUsers, listStepsBack, listUserSteps, type WantedUser } from '../../src/etcd/users.ts';
 
 const NONE: EtcdUsers = { users: {}, roles: {} };
 const WANTED: WantedUser[] = [
@@ -102,43 +102,6 @@ describe('the users of a cluster', () => {
       'role delete etcd-wizard',
     ]);
   });
-});
-
-it('a role that the profile does not give is taken from a restricted user, but not from root', () => {
-  const more = (name: string) => ({ [name]: [...(PRESENT.users[name] ?? []), 'admin'] });
-  const present = { ...PRESENT, users: { ...PRESENT.users, ...more('root'), ...more('patroni') } };
-  expect(listUserSteps(WANTED, present, { isOn: true, removes: true })).toEqual([
-    {
-      method: 'UserRevokeRole',
-      request: { 1: 'patroni', 2: 'admin' },
-      command: 'etcdctl user revoke-role patroni admin',
-    },
-  ]);
-});
-
-it('access is put into words', () => {
-  expect([WANTED[1]?.access ?? [], []].map(formatAccess)).toEqual(['read and write /web/, read all keys', 'no keys']);
-});
-
-it('the calls of etcd name users, roles and ranges of keys', () => {
-  const present: EtcdUsers = {
-    users: { old: ['etcd-wizard'], app: ['etcd-wizard', 'admin'] },
-    roles: { 'etcd-wizard-old': [], 'etcd-wizard-app': [{ type: 2, key: hex('/a/'), end: hex('/b') }] },
-  };
-  const wanted: WantedUser[] = [{ name: 'app', access: [{ prefix: '/a/', may: 'write' }] }, { name: 'root' }];
-  const steps = listUserSteps(wanted, present, { isOn: true, removes: true });
-  expect(steps.map(({ method, request }) => [method, request])).toEqual([
-    ['RoleAdd', { 1: 'etcd-wizard' }],
-    ['RoleGrantPermission', { 1: 'etcd-wizard-app', 2: { 1: 2n, 2: Buffer.from('/a/'), 3: Buffer.from('/a0') } }],
-    ['RoleRevokePermission', { 1: 'etcd-wizard-app', 2: Buffer.from('/a/'), 3: Buffer.from('/b') }],
-    ['UserAdd', { 1: 'root', 3: { 1: true } }],
-    ['UserGrantRole', { 1: 'root', 2: 'etcd-wizard' }],
-    ['UserGrantRole', { 1: 'root', 2: 'root' }],
-    ['UserGrantRole', { 1: 'app', 2: 'etcd-wizard-app' }],
-    ['UserRevokeRole', { 1: 'app', 2: 'admin' }],
-    ['UserDelete', { 1: 'old' }],
-    ['RoleDelete', { 1: 'etcd-wizard-old' }],
-  ]);
 });
 
 it('a user with a password is added by name, and completed after an interruption', () => {

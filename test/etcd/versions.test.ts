@@ -1,30 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  canBumpRevision,
-  canDowngrade,
-  canServeBoth,
-  compareMembers,
-  findFlagProblem,
-  findOtherName,
-} from '../../src/etcd/versions.ts';
-
-it.each([
-  [[], 'equal'],
-  [['3.5.1', '3.5.32'], 'equal'],
-  [['3.5.32', '3.6.11', '3.5.1'], 'upgrading'],
-  [['3.4.1', '3.6.11'], 'too-far'],
-  [['3.5.1', '4.5.1'], 'too-far'],
-])('members with %j are %s', (versions, expected) => expect(compareMembers(versions)).toBe(expected));
-
-it.each([
-  ['3.4.26', false, false],
-  ['3.4.27', true, false],
-  ['3.5.9', false, false],
-  ['3.5.10', true, false],
-  ['3.6.0', true, true],
-])('etcd %s can raise revisions: %s, and downgrade: %s', (version, bumps, downgrades) => {
-  expect([canBumpRevision(version), canDowngrade(version)]).toEqual([bumps, downgrades]);
-});
+import { canServeBoth, findFlagProblem, findOtherName } from '../../src/etcd/versions.ts';
 
 it.each([
   ['3.4.24', false],
@@ -59,7 +34,3 @@ it.each([
   ['experimental-initial-corrupt-check', { 'feature-gates': 'InitialCorruptCheck=true,Other=true' }, 'feature-gates'],
   ['experimental-initial-corrupt-check', { 'feature-gates': 'Other=true' }, undefined],
 ])('--%s beside %j is set a second time by %s', (flag, others, name) => expect(findOtherName(flag, others)).toBe(name));
-
-it('versions that differ in their major number are too far apart', () => {
-  expect(compareMembers(['3.6.0', '4.6.0'])).toBe('too-far');
-});

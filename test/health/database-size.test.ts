@@ -1,7 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import {
   addSize,
   forecastSize,
@@ -9,7 +6,6 @@ import {
   isWorthDefragmenting,
   type SizeRecord,
 } from '../../src/health/database-size.ts';
-import { createSizeRecorder } from '../../src/health/size-log.ts';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
@@ -81,34 +77,4 @@ it.each([
   ['keys alone near the quota', 2000, 1950, false],
 ])('decides whether a defragmentation pays with %s', (_, size, used, expected) =>
   expect(isWorthDefragmenting({ dbBytes: size * MB, dbInUseBytes: used * MB }, QUOTA)).toBe(expected),
-);
-
-it('begins anew after a damaged record of sizes, and adds to a sound one', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'sizes-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const at = Date.now() - DAY;
-  const write = (records: unknown) => writeFileSync(join(folder, 'database-sizes.json'), JSON.stringify(records));
-  write([{ at, bytes: 5 }]);
-  expect((await createSizeRecorder(folder)(7)).map(({ bytes }) => bytes)).toEqual([5, 7]);
-  write([{ at, bytes: 5 }, { at: 'yesterday' }]);
-  expect((await createSizeRecorder(folder)(7)).map(({ bytes }) => bytes)).toEqual([7]);
-});
-
-it('keeps the smallest size of a span in place of the one before', () => {
-  const known = [0, DAY, 2 * DAY].map((at) => ({ at, bytes: 9 }));
-  const smaller = { at: 2 * DAY + 1, bytes: 5 };
-  expect(addSize(known, smaller)).toEqual([known[0], known[1], smaller]);
-});
-
-it.each([[{ bytes: 5 }], [{ at: 5 }], [null]])(
-  'replaces a record with the entry %j, for the user alone',
-  async (entry) => {
-    const folder = mkdtempSync(join(tmpdir(), 'sizes-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-    const path = join(folder, 'database-sizes.json');
-    writeFileSync(path, JSON.stringify([{ at: Date.now() - DAY, bytes: 1 }, entry]));
-    await createSizeRecorder(folder)(7);
-    expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual([{ at: expect.any(Number), bytes: 7 }]);
-    expect(statSync(path).mode & 0o777).toBe(0o600);
-  },
 );

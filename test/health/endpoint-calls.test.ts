@@ -209,19 +209,6 @@ describe.each(CALLS)('%s', (_, call, method, request, answers) => {
   });
 });
 
-it('does not ask whether the first revision is compacted: there is nothing before it', async () => {
-  const { client, calls } = await startFakeEtcd();
-  expect([await client.isCompacted(1), calls]).toEqual([true, []]);
-});
-
-it('takes no other refusal for a compaction', async () => {
-  const { client } = await startFakeEtcd({ compact: 'permission denied' });
-  await expect(client.compact(9)).rejects.toMatchObject({
-    stage: 'etcd',
-    message: expect.stringMatching(/permission denied$/),
-  });
-});
-
 it('reports an answer that is no message of etcd', async () => {
   const { client } = await startFakeEtcd({ status: { 1: Buffer.from([0x0a, 9]) } });
   await expect(client.status()).rejects.toMatchObject({

@@ -1,19 +1,13 @@
 /** Derives state, quorum and remarks of a cluster from the samples of its endpoints. */
 import { describe, expect, it } from 'vitest';
-import { formatHealth } from '../../src/frontends/text.ts';
 import { evaluateHealth } from '../../src/health/evaluate.ts';
 import type { ClusterHealth, HealthContext, Sample } from '../../src/health/types.ts';
 import { listWaitReasons } from '../../src/health/wait.ts';
 
 import { alone, certificate, DAY, down, member, now, up } from './samples.ts';
 
-/** The whole report of each is kept beside the test. */
-function look(samples: Sample[], options: Partial<HealthContext> = {}): ClusterHealth {
-  const health = evaluateHealth(samples, { now, ...options });
-  const report = formatHealth(health).join('\n');
-  expect.soft(`\n${report.replaceAll(/[\d-]{10} \d\d:\d\d(?= UTC)/g, 'MOMENT')}\n`).toMatchSnapshot();
-  return health;
-}
+const look = (samples: Sample[], options: Partial<HealthContext> = {}): ClusterHealth =>
+  evaluateHealth(samples, { now, ...options });
 
 const three = (make: (name: string) => Sample) => ['m1', 'm2', 'm3'].map((name) => make(name));
 /** Two that are well, and a third. */

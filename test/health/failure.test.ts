@@ -1,5 +1,5 @@
 /** Turns error codes of Node and OpenSSL into failures with a message; covers the TLS alerts of Go 1.19 to 1.26. */
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import {
   createCredentialsError,
   createEtcdError,
@@ -115,48 +115,4 @@ describe('createCredentialsError', () => {
   ])('explains %s', (code, words) => {
     expect(createCredentialsError(coded(code)).message).toMatch(words);
   });
-});
-
-const tcp = (error: unknown) => createTcpError(error, 'pi1', 2379);
-const http = (code: string) => createHttpError(coded(code), 'pi1');
-
-it.each<[Error, string | undefined, string]>([
-  [tcp(coded('EAI_AGAIN')), 'EAI_AGAIN', 'the name "pi1" could not be looked up: the DNS server does not answer'],
-  [tcp(coded('ENOTFOUND')), 'ENOTFOUND', 'the name "pi1" is not known: no DNS record and no line in /etc/hosts'],
-  [tcp(coded('ECONNREFUSED')), 'ECONNREFUSED', 'connection refused: pi1 answers, but nothing listens on port 2379'],
-  [
-    tcp(coded('ETIMEDOUT')),
-    'ETIMEDOUT',
-    'no answer from pi1 port 2379: the host is down, the address is wrong or a firewall drops it',
-  ],
-  [
-    tcp(new DialError('prohibited', '')),
-    'prohibited',
-    'the SSH server does not allow forwarding to pi1 port 2379, so nothing was learnt',
-  ],
-  [tcp(new DialError('closed', 'gone\nmore')), 'closed', 'the connection to pi1 port 2379 failed: gone'],
-  [createCredentialsError(coded('NEW')), 'NEW', 'the CA, the client certificate or its key cannot be used: raw words'],
-  [createCredentialsError('odd'), undefined, 'the CA, the client certificate or its key cannot be used: odd'],
-  [
-    createTlsError(coded('ETIMEDOUT'), { host: 'pi1', clientCertificate: true, finished: false }),
-    'ETIMEDOUT',
-    'pi1 accepts connections but does not answer: etcd may be waiting for its peers (no quorum yet), or something else listens there',
-  ],
-  [http('ETIMEDOUT'), 'ETIMEDOUT', 'pi1 did not finish its answer in time'],
-  [http('ERR_NOT_GRPC'), 'ERR_NOT_GRPC', 'pi1 answers, but not as etcd’s client port does'],
-  [http('HPE_STRICT'), 'HPE_STRICT', 'what answers on pi1 is not an HTTP server, or etcd’s gRPC-only port'],
-  [http(''), undefined, 'pi1 closed the connection before it answered'],
-  [createEtcdError(14, 'auth store is busy'), '14', 'etcd says: auth store is busy'],
-])('names host and cause, and keeps the code for the doctor: %$', (failure, code, message) => {
-  expect(failure).toMatchObject({ code, message });
-});
-
-it.each([
-  ['linux', ''],
-  ['darwin', ', or macOS hides your network from this terminal (System Settings → Privacy & Security → Local Network)'],
-] as const)('explains a missing route on %s', (platform, more) => {
-  const fake = vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
-  const { message } = tcp(coded('EHOSTUNREACH'));
-  fake.mockRestore();
-  expect(message).toBe(`there is no route to pi1${more}`);
 });

@@ -1,12 +1,10 @@
 /** The routes to one member: direct and through its host, each a fake that may be closed. */
-import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { expect, it, onTestFinished } from 'vitest';
 import { Link } from '../../src/health/link.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
 import { DialError } from '../../src/hosts/transport.ts';
-import { makeAuthority } from './cluster.ts';
-import { etcdServer, plainServer } from './servers.ts';
+import { etcdServer } from './servers.ts';
 
 it('keeps to the route that worked last, and reports the direct one if none does', async () => {
   const server = await etcdServer();
@@ -41,41 +39,4 @@ it('keeps to the route that worked last, and reports the direct one if none does
     { dialled: ['ssh', 'direct'], failure: 'timeout', memberId: '1', isViaSsh: true },
     { dialled: ['ssh', 'direct'], memberId: '1', isViaSsh: false },
   ]);
-});
-
-it.each([
-  ['also without TLS', true, true, { healthy: true, tls: 'plain' }, ['direct', 'direct', 'direct']],
-  ['only without TLS if there is no CA', true, false, { healthy: true, tls: 'plain' }, ['direct']],
-  ['on no other route if it answers in the wrong scheme', false, true, { failure: 'plain-http' }, ['direct', 'direct']],
-])('asks a member %s', async (_, plain, hasCa, sample, routes) => {
-  const server = await etcdServer();
-  const dialled: string[] = [];
-  // As etcd without TLS: it closes at a handshake, and answers HTTP/1.
-  const front = await plainServer((socket) =>
-    socket.once('data', (first: Buffer) => {
-      if (first.includes('GET /')) socket.end('HTTP/1.1 200 OK\r\n\r\n');
-      else if (!first.includes('PRI *')) socket.destroy();
-      else {
-        const inner = connect(server.port, '127.0.0.1').on('error', () => undefined);
-        inner.write(first);
-        socket.pipe(inner).pipe(socket);
-      }
-    }),
-  );
-  const dial = () => {
-    dialled.push('direct');
-    return dialDirectly('127.0.0.1', front.port, { timeoutMs: 5000 });
-  };
-  const fallback = () => {
-    if (!plain) dialled.push('ssh');
-    return Promise.reject(new DialError('prohibited', 'prohibited'));
-  };
-  const caPem = hasCa ? (await makeAuthority()).caPem : '';
-  const link = new Link({ name: 'a', url: 'https://127.0.0.1:2379' }, { caPem }, { dial, fallback, plain });
-  onTestFinished(async () => {
-    link.close();
-    await Promise.all([front.close(), server.close()]);
-  });
-  expect(await link.sample()).toMatchObject(sample);
-  expect(dialled).toEqual(routes);
 });

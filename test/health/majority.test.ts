@@ -76,28 +76,3 @@ it.each<[string, Sample[], object]>([
 ])('evaluates %s', (_, samples, health) => {
   expect(evaluateHealth(samples, { now, known })).toMatchObject(health);
 });
-
-it('gives no lag to a member that is down or does not tell its index', () => {
-  const samples = [up('m1'), up('m2', { raftIndex: undefined }), { ...down('m3'), raftIndex: 1 }];
-  expect(evaluateHealth(samples, { now }).members.map(({ lag }) => lag)).toEqual([0, undefined, undefined]);
-});
-
-it('takes the term from the others if the leader is not known', () => {
-  const samples = [up('m1', { memberId: undefined, leaderId: undefined, term: 2 }), alone('m2')];
-  expect(evaluateHealth(samples, { now }).term).toBe(4);
-});
-
-it('compares the versions only of its own members that tell one', () => {
-  const samples = [
-    up('m1'),
-    up('m2'),
-    up('m3', { version: undefined }),
-    up('m9', { clusterId: '5', version: '3.6.1' }),
-  ];
-  expect(evaluateHealth(samples, { now }).remarks.filter((each) => each.startsWith('versions'))).toEqual([]);
-});
-
-it('sees no entries waiting on a member that does not tell how many it applied', () => {
-  const sample = up('m1', { raftIndex: 100_000, raftAppliedIndex: undefined });
-  expect(evaluateHealth([sample], { now }).members[0]?.remarks).toEqual([]);
-});

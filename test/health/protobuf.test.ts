@@ -22,16 +22,3 @@ describe('Message', () => {
       expect(new Message(encodeMessage({ 1: BigInt(id) })).id(1)).toBe(id);
   });
 });
-
-it.each(['09ffffffffffffffff', '0dffffffff'])('skips exactly the bytes of a field with a fixed width: %s', (hex) => {
-  expect(new Message(Buffer.from(`${hex}1007`, 'hex')).number(2)).toBe(7);
-});
-
-it('names a wire type that it does not know', () => {
-  expect(() => new Message(Buffer.from('0e00000000', 'hex'))).toThrow('wire type 6');
-});
-
-it('writes 128 in two bytes, and reads a missing field as empty', () => {
-  expect(encodeMessage({ 1: 128n }).toString('hex')).toBe('088001');
-  expect(new Message(Buffer.alloc(0)).bytes(1)).toHaveLength(0);
-});

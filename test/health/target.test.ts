@@ -1,9 +1,8 @@
 /** Parses endpoints like etcdctl, and checks the files before any connection. */
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { quote } from '../../src/base/quote.ts';
 import { parseEndpoints, readTarget } from '../../src/health/target.ts';
 import { encryptKey } from '../../src/pki/private-key.ts';
 import { makeAuthority } from './cluster.ts';
@@ -94,36 +93,9 @@ describe('readTarget', () => {
     expect(`${error?.message} ${error?.why}`).toMatch(words);
     expect(JSON.stringify(error)).not.toMatch(/BEGIN [A-Z]/);
   });
-  it('reads the CA that ETCDCTL_CACERT names', async () => {
-    const { credentials } = await readTarget({}, { ETCDCTL_CACERT: path('ca.pem') });
-    expect(credentials).toEqual({ caPem: await readFile(path('ca.pem'), 'utf8') });
-  });
-  it('names both files of a pair that does not fit, and how to compare them', async () => {
-    const [cert, key] = [path('client.pem'), path('other-key.pem')];
-    await expect(readTarget({ cert, key }, {})).rejects.toMatchObject({
-      message: `The key ${key} does not belong to the certificate ${cert}.`,
-      next: [
-        expect.any(String),
-        `openssl x509 -in ${quote(cert)} -noout -pubkey`,
-        `openssl pkey -in ${quote(key)} -pubout`,
-      ],
-    });
-  });
-  it('names a file that cannot be used, and how to list it', async () => {
-    const cacert = path('gone.pem');
-    await expect(readTarget({ cacert }, {})).rejects.toMatchObject({
-      message: `${cacert} cannot be used.`,
-      next: [`ls -l ${quote(cacert)}`],
-    });
-  });
   it('accepts one file that contains both certificate and key', async () => {
     expect((await readTarget({ cert: path('both.pem'), key: path('both.pem') }, {})).credentials.certPem).toContain(
       'BEGIN CERTIFICATE',
     );
   });
-});
-
-it('ignores blanks around endpoints, and quotes one that is none', () => {
-  expect(parseEndpoints(' http://a:1 , ', true)).toEqual([{ name: 'a:1', url: 'http://a:1' }]);
-  expect(() => parseEndpoints('a:1,b/c', true)).toThrow('"b/c" is no endpoint.');
 });

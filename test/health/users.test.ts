@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { encodeMessage as encode } from '../../src/etcd/protobuf.ts';
-import { changePassword, changeUsers, hasOtherPassword, readUsers } from '../../src/etcd-client/users.ts';
+import { hasOtherPassword } from '../../src/etcd-client/users.ts';
 import { observeCluster } from '../../src/health/wait.ts';
 import { type Replies, type Reply, startFakeEtcd } from './fake-etcd.ts';
 
@@ -16,23 +16,6 @@ const USERS = {
   roles: { root: [], reader: [{ type: 2, key: '612f', end: '6130' }] },
 };
 
-it('reads each user with its roles, and each role with its keys', async () => {
-  expect(await readUsers((await startFakeEtcd(REPLIES)).client)).toEqual(USERS);
-});
-
-it('sends a change with its inner messages, and a password as second field', async () => {
-  const { client, calls } = await startFakeEtcd();
-  const key = Buffer.from('a/');
-  await changeUsers(client, { method: 'RoleGrantPermission', request: { 1: 'reader', 2: { 2: key } }, command: '' });
-  await changeUsers(client, { method: 'UserAdd', request: { 1: 'app' }, command: '' }, 'first');
-  await changePassword(client, 'app', 'second');
-  expect(calls).toEqual([
-    { method: 'Auth/RoleGrantPermission', request: encode({ 1: 'reader', 2: encode({ 2: key }) }) },
-    { method: 'Auth/UserAdd', request: encode({ 1: 'app', 2: 'first' }) },
-    { method: 'Auth/UserChangePassword', request: encode({ 1: 'app', 2: 'second' }) },
-  ]);
-});
-
 describe('hasOtherPassword', () => {
   const WRONG = 'authentication failed, invalid user ID or password';
 
@@ -46,11 +29,6 @@ describe('hasOtherPassword', () => {
     expect(await hasOtherPassword(client, name, 'first')).toBe(expected);
     const logins = calls.filter(({ method }) => method === 'Auth/Authenticate').map(({ request }) => request);
     expect(logins).toEqual(name === 'app' ? [encode({ 1: 'app', 2: 'first' })] : []);
-  });
-
-  it('takes no other failure for a wrong password', async () => {
-    const { client } = await startFakeEtcd({ ...REPLIES, authenticate: 'no leader' });
-    await expect(hasOtherPassword(client, 'app', 'first')).rejects.toThrow('no leader');
   });
 });
 

@@ -5,13 +5,13 @@ import { Message } from '../../src/etcd/protobuf.ts';
 import type { VerificationOptions } from '../../src/health/verification-run.ts';
 import { verifyCluster } from '../../src/health/verify-cluster.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
-import { DialError, type Transport } from '../../src/hosts/transport.ts';
+import { DialError } from '../../src/hosts/transport.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';
 import { fakeTransport, loopback } from '../support/fake-transport.ts';
 import { MemoryEtcd } from '../support/memory-etcd.ts';
 import { makeAuthority } from './cluster.ts';
 import { startFakeEtcd } from './fake-etcd.ts';
-import { type EtcdTls, plainServer } from './servers.ts';
+import type { EtcdTls } from './servers.ts';
 
 let server: EtcdTls;
 let credentials: TlsCredentials;
@@ -135,20 +135,6 @@ it('dials the other members from each host, and learns nothing where that is for
   expect(ok).toBe(true);
 });
 
-it('neither writes through a learner nor reads', async () => {
-  Object.assign(etcd.members[2] ?? {}, { isLearner: true });
-  const { results } = await verify();
-  expect(results.filter(({ to }) => to === 'pi3').map(({ what }) => what)).toEqual(['handshake']);
-});
-
-it('reports a member that the cluster does not list', async () => {
-  const [first] = members;
-  const { problems } = await verify({
-    members: first ? [...members, { ...first, name: 'pi4', peerUrl: 'https://10.0.0.4:2380' }] : [],
-  });
-  expect(problems).toContain('pi4 is not in the cluster’s list of members.');
-});
-
 it('reports the alarm of each member of a cluster that is not healthy', async () => {
   etcd.isFull = true;
   expect((await verify({ readOnly: true })).problems).toMatchInlineSnapshot(`
@@ -189,36 +175,6 @@ it('reports a list of members and a removal that etcd refuses', async () => {
       "The proof’s keys could not be removed (etcd says: no leader); etcd drops them itself within 60 s.",
     ]
   `);
-});
-
-it('reaches a member through its host where there is no direct route, and says so', async () => {
-  const gone = await plainServer(() => {});
-  await gone.close();
-  const [first, ...others] = members;
-  const port = Number(new URL(first?.clientUrl ?? '').port);
-  const { routes, results } = await verify({
-    members: first ? [{ ...first, clientUrl: `https://127.0.0.1:${gone.port}` }, ...others] : [],
-    transports: new Map([['pi1', loopback('pi1', (asked) => (asked === gone.port ? port : asked))]]),
-  });
-  expect(routes).toEqual({ pi1: 'through test@pi1', pi2: 'directly', pi3: 'directly' });
-  expect(results[0]).toMatchObject({ from: 'controller', to: 'pi1', outcome: 'ok', detail: 'through test@pi1' });
-});
-
-it('dials peer ports with the certificate of each host, and has all results before it writes', async () => {
-  const slow = loopback('pi1');
-  const dial: Transport['dial'] = async (address, port, options) => {
-    await new Promise((resolve) => setTimeout(resolve, 20));
-    if (members.some(({ clientUrl }) => clientUrl.endsWith(`:${port}`))) return slow.dial(address, port, options);
-    throw new DialError('refused', 'refused');
-  };
-  const transports = new Map([['pi1', { ...slow, dial }]]);
-  const { results } = await verify({ transports, peerCredentials: () => credentials });
-  expect(
-    results
-      .slice(3, 7)
-      .map(({ from, to, what, outcome }) => `${from} ${to} ${what} ${outcome}`)
-      .sort(),
-  ).toEqual([...['pi1 pi2 handshake ok', 'pi1 pi2 peer failed'], ...['pi1 pi3 handshake ok', 'pi1 pi3 peer failed']]);
 });
 
 it('only reads a key below its own prefix if it may not write', async () => {

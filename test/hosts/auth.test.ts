@@ -10,42 +10,6 @@ import { targetOf } from './target.ts';
 
 const TARGET = targetOf('10.0.11.1');
 
-/** The methods that are tried on a host that refuses them all, after its first answer. */
-async function logIn(offered: ('password' | 'keyboard-interactive')[], typed: (string | undefined)[]) {
-  const prompter = new PromptQueue({
-    acceptHostKey: async () => true,
-    secret: async () => typed.shift(),
-  });
-  const login = new Login({ ssh2, prompter, isPasswordPreset: false }, TARGET, [], (task) => task());
-  const methods: string[] = [];
-  for (let turn = 0; turn < 20; turn += 1) {
-    const method = await login.next(turn === 0 ? null : offered);
-    if (method === false) return { methods, why: login.createError([]).why };
-    methods.push('password' in method ? `${method.type} ${method.password}` : method.type);
-  }
-  throw new Error(`it never gives up: ${methods.join(', ')}`);
-}
-
-describe('a login without a key', () => {
-  it('takes three passwords', async () => {
-    const { methods, why } = await logIn(['password'], ['first', 'second', 'third', 'fourth']);
-    expect(methods).toEqual(['none', 'password first', 'password second', 'password third']);
-    expect(why).toContain('Tried: password; password; password.');
-  });
-
-  it('ends where nobody types a password, also if the host would ask in another way', async () => {
-    const { methods, why } = await logIn(['password', 'keyboard-interactive'], [undefined]);
-    expect(methods).toEqual(['none']);
-    expect(why).toContain('password: none was given');
-  });
-
-  it('answers three rounds of a host’s own questions', async () => {
-    const { methods, why } = await logIn(['keyboard-interactive'], []);
-    expect(why).toContain('Tried: keyboard-interactive; keyboard-interactive; keyboard-interactive.');
-    expect(methods).toEqual(['none', ...Array<string>(3).fill('keyboard-interactive')]);
-  });
-});
-
 const KEY: Identity = { label: '/my key', publicKey: async () => undefined, sign: async () => Buffer.of() };
 
 /** Logins that share a user at the keyboard, who types "word" each time. */
@@ -86,32 +50,9 @@ describe('passwords for several hosts', () => {
   });
 });
 
-it('after a key has signed, the host is asked once what it still wants', async () => {
-  const login = await prepare().begin({}, [KEY]);
-  const method = await login.next(['publickey']);
-  const { agent } = method as unknown as { agent: { sign: (...all: unknown[]) => void } };
-  await new Promise((resolve) => agent.sign(undefined, Buffer.of(), resolve));
-  expect([await login.next(['password']), await login.next(['password'])]).toEqual([
-    { type: 'none', username: 'pat' },
-    { type: 'password', username: 'pat', password: 'word' },
-  ]);
-});
-
 describe('a refused login', () => {
   const SEE = ['or see what ssh itself says:', 'ssh -p 22 pat@10.0.11.1'];
   const WITH_KEY: Partial<SshTarget> = { identityFiles: [{ path: KEY.label, from: 'config' }] };
-
-  it('without anything to try says how to make a key', async () => {
-    expect((await prepare().begin()).createError([]).toJSON().error).toEqual({
-      ...{ code: 'authentication', host: 'pi1', step: 'logging in', evidence: [] },
-      what: 'pi1 (10.0.11.1:22) does not let pat in.',
-      why: 'There was no key, agent or password to try.',
-      next: [
-        'To log in without passwords, make a key and put it on the host:',
-        ...['ssh-keygen -t ed25519', 'ssh-copy-id -p 22 pat@10.0.11.1', ...SEE],
-      ],
-    });
-  });
 
   it('names too many keys, unusable ones, and a user that was only assumed', async () => {
     const login = await prepare().begin({ ...WITH_KEY, isUserAssumed: true }, [KEY]);

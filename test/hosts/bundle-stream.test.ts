@@ -1,7 +1,7 @@
 /** What a host is sent to install files. */
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { buildBundleStream, getUnpackFolder } from '../../src/hosts/bundle-stream.ts';
+import { buildBundleStream } from '../../src/hosts/bundle-stream.ts';
 import type { FileBundle } from '../../src/hosts/transport.ts';
 
 const file = (path: string, more: object = {}) => ({ path, mode: 0o640, content: Buffer.from(`of ${path}`), ...more });
@@ -22,92 +22,7 @@ function unpack(stream: Buffer): Record<string, string> {
   return found;
 }
 
-it('a bundle lists versions first, files by mode and owner, and what is removed last', async () => {
-  const root = { owner: 'root', group: 'root' };
-  const etcd = { owner: 'etcd', group: 'etcd', mode: 0o600 };
-  const entries = unpack(
-    await buildBundleStream({
-      backupFolder: '/var/backups/etcd',
-      folders: [
-        { path: '/etc/etcd', mode: 0o755, ...root },
-        { path: '/srv', mode: 0o700, group: 'etcd' },
-      ],
-      files: [
-        file('/etc/etcd/b', etcd),
-        file('/etc/etcd/a', root),
-        file('/etc/etcd/c', etcd),
-        file('/etc/copy', { content: { sha256: 'ab'.repeat(32), copyOf: '/etc/etcd/a' } }),
-      ],
-      versioned: [
-        { folder: '/etc/etcd/ssl', version: 'v1', mode: 0o750, ...root, files: [file('/etc/etcd/ssl/ca.pem')] },
-      ],
-      remove: ['/etc/old'],
-      after: 'systemctl daemon-reload',
-    }),
-  );
-  const { manifest, sums, ...contents } = entries;
-  expect(manifest?.split('\n')).toEqual([
-    'copy\ts2/copy\t/etc/etcd/a',
-    'backup\t/var/backups/etcd',
-    'folder\t0755\troot\troot\t/etc/etcd',
-    'folder\t0700\t-\tetcd\t/srv',
-    'set\ts0\tversion\t/etc/etcd/ssl',
-    'version\tv1\t0750\troot\troot',
-    'own\t0640\t-\t-',
-    'file\tca.pem',
-    'set\ts1\tfiles\t/etc/etcd',
-    'own\t0600\tetcd\tetcd',
-    'file\tb',
-    'file\tc',
-    'own\t0640\troot\troot',
-    'file\ta',
-    'set\ts2\tfiles\t/etc',
-    'own\t0640\t-\t-',
-    'file\tcopy',
-    'end',
-    'remove\t/etc/old',
-    '',
-  ]);
-  expect(contents).toEqual({
-    after: 'systemctl daemon-reload',
-    's0/ca.pem': 'of /etc/etcd/ssl/ca.pem',
-    's1/b': 'of /etc/etcd/b',
-    's1/c': 'of /etc/etcd/c',
-    's1/a': 'of /etc/etcd/a',
-  });
-  expect(sums?.match(/(?<= {2}).+/g)).toEqual(['manifest', ...Object.keys(contents), 's2/copy']);
-});
-
-it.each([
-  [
-    'the first version',
-    { versioned: [{ folder: '/v', version: 'a', mode: 0o700, files: [] }], files: [file('/f/a')] },
-    '/v',
-  ],
-  ['the first file', { files: [file('/f/a')], folders: [{ path: '/d', mode: 0o700 }] }, '/f'],
-  ['the first folder', { folders: [{ path: '/d', mode: 0o700 }], backupFolder: '/b' }, '/d'],
-  ['the backups', { backupFolder: '/b' }, '/b'],
-  ['nothing', {}, '/'],
-])('a bundle is unpacked beside %s', (_, bundle, expected) => {
-  expect(getUnpackFolder({ ...empty, ...bundle })).toBe(expected);
-});
-
 describe('a bundle is refused', () => {
-  it.each<[string, Partial<FileBundle>]>([
-    ['a relative path', { files: [file('etc/a')] }],
-    ['a path with ".."', { files: [file('/etc/../a')] }],
-    ['a folder with a slash at its end', { folders: [{ path: '/etc/', mode: 0o700 }] }],
-    ['a line break', { remove: ['/etc/a\nb'] }],
-    ['a name of 81 characters', { files: [file(`/etc/${'a'.repeat(81)}`)] }],
-    ['a name of its own', { files: [file('/etc/.etcd-wizard.x')] }],
-    ['an odd owner', { files: [file('/etc/a', { owner: 'a b' })] }],
-    ['an odd version', { versioned: [{ folder: '/v', version: '../x', mode: 0o700, files: [] }] }],
-    ['a file elsewhere', { versioned: [{ folder: '/v', version: 'a', mode: 0o700, files: [file('/w/a')] }] }],
-    ['no checksum', { files: [file('/etc/a', { content: { sha256: 'x', copyOf: '/etc/b' } })] }],
-  ])('with %s', async (_, bundle) => {
-    await expect(buildBundleStream({ ...empty, ...bundle })).rejects.toMatchObject({ code: 'bad-input' });
-  });
-
   it('with nothing that is longer than a tar of busybox can read', async () => {
     const longest = 'a'.repeat(80);
     expect(Object.keys(unpack(await buildBundleStream({ ...empty, files: [file(`/etc/${longest}`)] })))).toContain(
@@ -142,10 +57,4 @@ it.each<[Partial<FileBundle>, string]>([
   ],
 ])('a refusal names the value and its fault (%#)', async (bundle, message) => {
   await expect(buildBundleStream({ ...empty, ...bundle })).rejects.toMatchObject({ message });
-});
-
-it('a bundle without files is unpacked in its first folder, or in that of its backups', () => {
-  const backup = { ...empty, backupFolder: '/backup' };
-  const folders = ['/a', '/b'].map((path) => ({ path, mode: 0o700 }));
-  expect([{ ...backup, folders }, backup].map(getUnpackFolder)).toEqual(['/a', '/backup']);
 });

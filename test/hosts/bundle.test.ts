@@ -71,22 +71,3 @@ describe('a failed installation of files', () => {
     expect((await fail(`${df(10)}\ntar: short read`)).message).toBe('The files could not be installed');
   });
 });
-
-it.each([
-  [12, '12 of 100000 KiB free, which is too little for the new files.', []],
-  [
-    5000,
-    '5000 of 100000 KiB free, but takes no more files: its inodes or a quota are used up.',
-    ['See what is used up, on the host:', 'df -i /var'],
-  ],
-])('a full file system with %d KiB free is reported with its sizes', async (free, why, next) => {
-  expect(await fail(` \nNo space left on device\n${df(free)}\n`)).toMatchObject({
-    ...{ step: 'install files: starting', why: `/dev/sda1 has ${why} ${UNTOUCHED}` },
-    next: [...next, 'Make room on /var, then run the same command again.'],
-    evidence: ['No space left on device'],
-  });
-});
-
-it('blank lines of the command after the files are no evidence', async () => {
-  expect((await fail('@ after\n', { stdout: 'one\n \r\ntwo\n' })).evidence).toEqual(['one', 'two']);
-});

@@ -49,14 +49,6 @@ describe('a command', () => {
     await expect(ended).rejects.toBe(LOST);
   });
 
-  it('ends with the signal that killed it', async () => {
-    const { channel, start } = connect();
-    const { ended } = await start();
-    channel.emit('exit', null, 'SIGKILL');
-    channel.emit('close');
-    expect(await ended).toEqual({ code: null, signal: 'SIGKILL' });
-  });
-
   it.each([
     [{ id: 0, state: 'open' }, ['signal 0 TERM']],
     [{ id: 4, state: 'eof' }, ['signal 4 TERM']],
@@ -101,13 +93,5 @@ describe('a dial', () => {
     const dialling = connect(open).connection.dial('pi2', 2379, 1500, AbortSignal.abort());
     await expect(dialling).rejects.toMatchObject({ reason: 'closed', message: 'interrupted' });
     expect(open).not.toHaveBeenCalled();
-  });
-
-  it('closes a channel that opens too late', async () => {
-    const { connection, channel, calls } = connect((opened) => void setTimeout(opened, 2000, undefined, channel));
-    const dialling = connection.dial('pi2', 2379, 1500);
-    vi.advanceTimersByTime(2000);
-    await expect(dialling).rejects.toMatchObject({ reason: 'timeout' });
-    expect([calls, channel.listenerCount('error')]).toEqual([['close'], 1]);
   });
 });

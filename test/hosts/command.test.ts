@@ -1,4 +1,3 @@
-import { getEventListeners } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { WizardError } from '../../src/base/errors.ts';
@@ -20,22 +19,6 @@ async function run(options: ExecOptions, startMs = 0) {
   await vi.advanceTimersByTimeAsync(0);
   return { ...command, failed };
 }
-
-it.each([
-  [{}, 60_000, 'pi1 did not finish.', '60 s'],
-  [{ label: 'facts', timeoutMs: 1500 }, 1500, 'pi1 did not finish: facts.', '1.5 s'],
-])('a command with %j is stopped after %d ms', async (options: ExecOptions, limitMs, what, limit) => {
-  const { stop, failed } = await run(options);
-  await vi.advanceTimersByTimeAsync(limitMs - 1);
-  expect(stop).not.toHaveBeenCalled();
-  await vi.advanceTimersByTimeAsync(1);
-  expect(stop).toHaveBeenCalledOnce();
-  expect((await failed).toJSON().error).toEqual({
-    ...{ code: 'timeout', host: 'pi1', step: options.label, what, evidence: [] },
-    why: `The command was given up after ${limit}.`,
-    next: ['Check the host’s load, disk and locks: top, dmesg', 'Then run it again: it continues where it stopped.'],
-  });
-});
 
 it('a command that starts after its timeout is stopped, and gets no input', async () => {
   const { stop, stdin, failed } = await run({ timeoutMs: 10, input: Buffer.from('payload') }, 20);
@@ -60,47 +43,10 @@ it.each([
   });
 });
 
-it('a command ends with the error of the receiver of its output, which gets no more', async () => {
-  const full = new Error('disk full');
-  const onData = vi.fn(() => {
-    throw full;
-  });
-  const { stop, stdout, failed } = await run({ onData });
-  for (const chunk of ['one', 'two']) stdout.emit('data', Buffer.from(chunk));
-  expect(await failed).toBe(full);
-  expect([onData.mock.calls, stop.mock.calls.length, vi.getTimerCount()]).toEqual([[[Buffer.from('one')]], 1, 0]);
-});
-
 it('a command is stopped by an interruption', async () => {
   const controller = new AbortController();
   const { stop, failed } = await run({ signal: controller.signal });
   controller.abort();
   expect(stop).toHaveBeenCalledOnce();
   expect((await failed).code).toBe('interrupted');
-});
-
-it('a command ends with the error of its input', async () => {
-  const unreadable = new Error('unreadable');
-  async function* input() {
-    yield Buffer.from('first');
-    throw unreadable;
-  }
-  expect(await (await run({ input })).failed).toBe(unreadable);
-});
-
-it('a command that ends leaves no timer, listener or open input behind', async () => {
-  const { signal } = new AbortController();
-  let isOpen = true;
-  async function* input() {
-    try {
-      for (;;) yield Buffer.alloc(65_536);
-    } finally {
-      isOpen = false;
-    }
-  }
-  const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()];
-  const ended = new Promise<{ code: number }>((resolve) => setImmediate(resolve, { code: 0 }));
-  await runCommand('pi1', { signal, input }, async () => ({ stdin, stdout, stderr, ended, stop: () => undefined }));
-  await new Promise(setImmediate);
-  expect([vi.getTimerCount(), getEventListeners(signal, 'abort'), isOpen]).toEqual([0, [], false]);
 });

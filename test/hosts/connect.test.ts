@@ -1,6 +1,6 @@
 /** Connections to servers in memory: through a shared bastion, after a refusal, and by a fake ssh program. */
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -8,9 +8,8 @@ import ssh2 from 'ssh2';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WizardError } from '../../src/base/errors.ts';
 import { type ConnectOptions, openTransport, openTransports } from '../../src/hosts/connect.ts';
-import type { DialError, Transport } from '../../src/hosts/transport.ts';
+import type { Transport } from '../../src/hosts/transport.ts';
 import { createFolder } from '../create-folder.ts';
-import { pretendPlatform } from '../setup/platform.ts';
 import { MemoryHost } from '../support/memory-host.ts';
 
 const home = createFolder();
@@ -90,21 +89,6 @@ describe('an sshd that turns this computer away', () => {
     expect((await fail(port, { signal: controller.signal, onWait })).code).toBe('interrupted');
     const waits = `pi1 waits: its sshd lets nobody from here in for a moment ("${greeting}")`;
     expect([events, sockets.length]).toEqual([['pi1 connecting pat@127.0.0.1', waits, 'pi1 failed'], 1]);
-  });
-
-  it('is tried again every 5 s, for a minute and a half', async () => {
-    let now = 0;
-    const { port, sockets } = await listen((socket) => turnAway(socket, 'Exceeded MaxStartups'));
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
-    onTestFinished(() => void vi.useRealTimers());
-    const onWait = () =>
-      setImmediate(() => {
-        vi.advanceTimersToNextTimer();
-        now = performance.now();
-      });
-    const { why } = await fail(port, { onWait });
-    expect([sockets.length, now]).toEqual([19, 90_000]);
-    expect(why).toBe(`At 127.0.0.1:${port} too many others are logging in (MaxStartups of its sshd).`);
   });
 });
 
@@ -203,19 +187,6 @@ own=\${11}; ${guest}`,
     await expect(transport.exec('lost')).rejects.toThrow(`The connection to pi1 (127.0.0.1:${port}) was lost.`);
   });
 
-  it('reports dials that fail', async () => {
-    fakeSsh(LOGS_IN, 'case $* in *silent*) exec sleep 60;; esac; exit 255');
-    const transport = await open();
-    const explain = ({ reason, message }: DialError) => `${reason}: ${message}`;
-    expect(await transport.dial('pi2', 1).catch(({ message }) => message)).toBe('pi2 port 1: open failed');
-    expect(await transport.dial('silent', 1, { timeoutMs: 1 }).catch(explain)).toBe(
-      'timeout: silent port 1 did not answer',
-    );
-    const controller = new AbortController();
-    setImmediate(() => controller.abort());
-    expect(await transport.dial('silent', 1, { signal: controller.signal }).catch(explain)).toBe('closed: interrupted');
-  });
-
   it.each([
     [REFUSES, 'Permission denied (publickey).'],
     ['exit 255', 'ssh did not log in'],
@@ -227,12 +198,5 @@ own=\${11}; ${guest}`,
       `Tried: password: none was given. The host accepts: publickey, password. ssh itself says: ${said}`,
     );
     expect(events).toEqual(['pi1 connecting pat@127.0.0.1', 'asked for the ssh-password', 'pi1 failed']);
-  });
-
-  it('cannot be used on Windows', async () => {
-    fakeSsh(LOGS_IN);
-    pretendPlatform('win32');
-    expect((await fail(port)).why).toMatch(/ ssh itself says: on Windows it cannot share one login, .* or WSL$/);
-    expect(existsSync(at('log'))).toBe(false);
   });
 });

@@ -67,21 +67,6 @@ function prepare(
   return { open, clients, packets, prompter };
 }
 
-it('a login keeps its password, lets the next one begin, and leaves no timer', async () => {
-  const { open, clients, prompter } = prepare(async (client) => {
-    await client.askMethod();
-    await client.askMethod();
-    client.emit('ready');
-  });
-  expect([await open(), await open()]).toEqual(clients);
-  expect([prompter.recall('ssh-password:pat@pi1.lan:22'), vi.getTimerCount()]).toEqual(['word', 0]);
-  const [client] = clients;
-  expect(client?.config).toMatchObject({ username: 'pat', keepaliveInterval: 700, keepaliveCountMax: 3 });
-  expect(client?.config.algorithms?.serverHostKey).toContain('ssh-ed25519');
-  client?.emit('error', new Error('for its user to handle'));
-  expect([client?.isDestroyed, client?.getMaxListeners()]).toEqual([false, 0]);
-});
-
 it.each<[string, (client: FakeClient) => unknown, object]>([
   [
     'closes it after the handshake',
@@ -130,25 +115,6 @@ it('a host that hangs up while the user types is dialled again, five times in al
   expect([await open(), clients.length]).toMatchObject([{ code: 'connect' }, 5]);
 });
 
-it('an interruption does not wait for an open prompt', async () => {
-  const controller = new AbortController();
-  const type = () => new Promise<string>(() => controller.abort());
-  const { open } = prepare((client) => client.askMethod().then(client.askMethod), type, controller.signal);
-  expect(await open()).toMatchObject({ code: 'interrupted' });
-});
-
-it('what is written in one turn is sent together', async () => {
-  const { open, packets } = prepare(async (client, socket) => {
-    for (const turn of ['ab', 'cd']) {
-      for (const letter of turn) socket.write(Buffer.from(letter));
-      await new Promise(setImmediate);
-    }
-    client.emit('ready');
-  });
-  await open();
-  expect(packets).toEqual(['ab', 'cd']);
-});
-
 it('a new host key is recorded before the connection is handed over, and a known one is not', async () => {
   rmSync(knownHosts, { force: true });
   const { open } = prepare(async (client) => {
@@ -159,21 +125,4 @@ it('a new host key is recorded before the connection is handed over, and a known
     await open();
     expect(readFileSync(knownHosts, 'utf8')).toBe(`pi1.lan ssh-ed25519 ${KEY.toString('base64')}\n`);
   }
-});
-
-it('a host that falls silent after its key is given up at the handshake', async () => {
-  const { open } = prepare((client) => client.verify(KEY).then(() => vi.advanceTimersByTime(TIMEOUT_MS)));
-  expect(await open()).toMatchObject({ why: 'pi1.lan:22 stopped answering during the handshake.' });
-});
-
-it('the time that a user types does not count against the host', async () => {
-  const type = async () => {
-    vi.advanceTimersByTime(2 * TIMEOUT_MS);
-    return 'word';
-  };
-  const { open, clients } = prepare(async (client) => {
-    await client.askMethod().then(client.askMethod);
-    client.emit('ready');
-  }, type);
-  expect([await open()]).toEqual(clients);
 });

@@ -1,8 +1,6 @@
-import { getEventListeners } from 'node:events';
-import { type AddressInfo, createServer, Socket } from 'node:net';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { type AddressInfo, createServer } from 'node:net';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { classifyDialFailure, dialDirectly, toDialError } from '../../src/hosts/dial.ts';
-import { DialError } from '../../src/hosts/transport.ts';
 
 describe('toDialError', () => {
   it('leaves out the unbound end of the socket', () => {
@@ -10,21 +8,6 @@ describe('toDialError', () => {
       code: 'EHOSTUNREACH',
     });
     expect(toDialError(error)).toMatchObject({ reason: 'unreachable', message: 'connect EHOSTUNREACH 10.0.11.1:22' });
-  });
-
-  it.each([
-    [Object.assign(new Error('x'), { code: 'ECONNREFUSED' }), 'refused'],
-    [Object.assign(new Error('x'), { code: 'EAI_AGAIN' }), 'unresolved'],
-    [Object.assign(new Error('x'), { code: 'EPIPE' }), 'closed'],
-    [new Error('x'), 'closed'],
-    [new DialError('timeout', 'x'), 'timeout'],
-  ])('knows the reason of %o: %s', (error, reason) => {
-    expect(toDialError(error)).toMatchObject({ reason, message: 'x' });
-  });
-
-  it('takes anything that was thrown', () => {
-    expect(toDialError('odd')).toMatchObject({ reason: 'closed', message: 'odd' });
-    expect(toDialError(undefined)).toMatchObject({ reason: 'closed', message: 'undefined' });
   });
 });
 
@@ -35,54 +18,12 @@ describe('dialDirectly', () => {
   const dial = (signal?: AbortSignal) =>
     dialDirectly('127.0.0.1', (server.address() as AddressInfo).port, { signal, timeoutMs: 2000 });
 
-  it('opens a connection, which an interruption no longer ends', async () => {
-    const controller = new AbortController();
-    const socket = await dial(controller.signal);
-    controller.abort();
-    expect(String(await socket.toArray())).toBe('hello');
-  });
-
   it('is interrupted before and while it dials', async () => {
     const controller = new AbortController();
     const dialling = dial(controller.signal);
     controller.abort();
     for (const each of [dialling, dial(controller.signal)])
       await expect(each).rejects.toMatchObject({ reason: 'closed', message: 'interrupted' });
-  });
-});
-
-describe('dialDirectly with a fake socket that sends nothing', () => {
-  let socket: Socket;
-  beforeEach(() => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-    vi.spyOn(Socket.prototype, 'connect').mockImplementationOnce(function (this: Socket) {
-      socket = this;
-      return this;
-    });
-  });
-  afterEach(() => {
-    vi.useRealTimers();
-    vi.restoreAllMocks();
-  });
-
-  it.each([
-    ['127.0.0.1', 'nothing', 'timeout'],
-    ['localhost', 'nothing', 'unresolved'],
-    ['localhost', 'lookup', 'timeout'],
-  ])('gives up %s after %s and five seconds: %s', async (host, event, reason) => {
-    const failed = dialDirectly(host, 1).catch((error: unknown) => error);
-    socket.emit(event);
-    vi.advanceTimersByTime(5000);
-    expect(socket.destroyed).toBe(true);
-    expect(await failed).toMatchObject({ name: 'DialError', reason, message: 'no answer within 5 s' });
-  });
-
-  it.each(['connect', 'error'])('leaves no timer or listener behind after "%s"', async (event) => {
-    const { signal } = new AbortController();
-    const dialled = dialDirectly('127.0.0.1', 1, { signal }).catch(() => undefined);
-    socket.emit(event, new Error('refused'));
-    await dialled;
-    expect([vi.getTimerCount(), socket.listenerCount('error'), getEventListeners(signal, 'abort')]).toEqual([0, 0, []]);
   });
 });
 

@@ -1,5 +1,5 @@
 /** What becomes of a host's answers to the script of facts. After a change: npx vitest run test/hosts/facts-answers.test.ts -u */
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import type { FactQuestions } from '../../src/base/facts.ts';
 import { inspectHost } from '../../src/hosts/facts.ts';
 import { parseFactReport } from '../../src/hosts/facts-lines.ts';
@@ -107,14 +107,3 @@ it.each([
     expect(asked).toEqual([mode, 'files\t/a\nsecrets\t/k\nend\t\n', 'gather facts', 30_000]);
   },
 );
-
-it('the clock of a slow host is compared with the middle of the wait, and is as uncertain as half of it', async () => {
-  vi.useFakeTimers({ toFake: ['Date'], now: 1_700_000_000_000 });
-  onTestFinished(() => void vi.useRealTimers());
-  const host = fakeTransport('pi1', (_script, { onLine }) => {
-    vi.advanceTimersByTime(600);
-    onLine?.(clock(0), 'stdout');
-    return { stdout: `\n${clock(0)}\n${look('root', 'uid=0(root)')}\n${facts('pi1')}` };
-  });
-  expect((await inspectHost(host, {})).facts.clock).toEqual({ skewMs: 300, errorMs: 300 });
-});

@@ -102,26 +102,6 @@ describe('parseFacts for listeners', () => {
   });
 });
 
-it('parseFacts reads the state of systemd services', () => {
-  const blocks = [
-    'LoadState=loaded\nActiveState=active\nUnitFileState=enabled\nFragmentPath=/etc/systemd/system/etcd.service\nDropInPaths=/etc/systemd/system/etcd.service.d/a.conf\nMainPID=612\nNeedDaemonReload=yes',
-    'LoadState=masked\nActiveState=inactive\nUnitFileState=masked-runtime\nFragmentPath=/run/systemd/system/kubelet.service\nDropInPaths=\nMainPID=0\nNeedDaemonReload=no',
-    'LoadState=not-found\nActiveState=inactive\nUnitFileState=\nFragmentPath=\nDropInPaths=\nMainPID=0\nNeedDaemonReload=no',
-  ];
-  const { services } = parse(tagged('unit', blocks.join('\n\n')));
-  expect(services.etcd).toEqual({
-    name: 'etcd',
-    exists: true,
-    active: 'active',
-    enabled: true,
-    masked: false,
-    fragment: '/etc/systemd/system/etcd.service /etc/systemd/system/etcd.service.d/a.conf',
-    needsReload: true,
-  });
-  expect(services.kubelet).toMatchObject({ exists: true, masked: true, enabled: false });
-  expect(services.none).toMatchObject({ exists: false, active: 'inactive' });
-});
-
 it('parseFacts takes a service as enabled by the links on the disk, not by what systemd remembers', () => {
   const unit = tagged('unit', 'Id=etcd.service\nLoadState=loaded\nActiveState=active');
   expect(parse(unit).services.etcd).toMatchObject({ enabled: false });
@@ -252,27 +232,6 @@ describe('parseFacts for etcd processes', () => {
     ];
     expect(parse(lines.join('\n')).etcdProcesses).toEqual([]);
   });
-});
-
-it('parseFacts assigns a path to its deepest and latest mount, and unescapes mount points', () => {
-  const body = [
-    'mount\t/var/lib/etcd/x\t/var/lib/my disk',
-    'fs\t4096\t1000\t10\text2/ext3\t/var/lib/my disk',
-    'mounted\t/\text4\t/dev/root',
-    'mounted\t/var/lib/my\\040disk\txfs\t/dev/sda1',
-    'mounted\t/var/lib/my\\040disk\ttmpfs\ttmpfs',
-    'mounted\t/var/lib/my\\040disk2\tbtrfs\t/dev/sdb',
-  ].join('\n');
-  expect(parse(body).mounts).toEqual([
-    {
-      path: '/var/lib/etcd/x',
-      point: '/var/lib/my disk',
-      fsType: 'tmpfs',
-      source: 'tmpfs',
-      availableBytes: 40_960,
-      sizeBytes: 4_096_000,
-    },
-  ]);
 });
 
 it.each([

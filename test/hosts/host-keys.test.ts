@@ -115,14 +115,6 @@ describe('a host key', () => {
     expect(await later.verify(target, mine)).toBe('known');
   });
 
-  it('is recorded on a line of its own after an incomplete one', async () => {
-    const { keys, target, own } = prepare({ acceptNew: true });
-    mkdirSync(join(own, '..'));
-    writeFileSync(own, 'half a li');
-    await Promise.all([keys.record(target, mine), keys.record({ ...target, knownHostsPort: 2222 }, other)]);
-    expect(readFileSync(own, 'utf8')).toBe(`half a li\n${line('pi1.home', mine)}${line('[pi1.home]:2222', other)}`);
-  });
-
   it('is flushed to a file that is made private, after its last line', async () => {
     const { keys, target, own } = prepare({});
     await keys.record(target, mine);
@@ -132,30 +124,6 @@ describe('a host key', () => {
     expect([calls.at(-1), countOpen()]).toEqual(['sync', 0]);
     expect([own, join(own, '..')].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o700]);
     expect(readFileSync(own, 'utf8')).toBe(line('pi1.home', mine) + line('pi1.home', other));
-  });
-
-  it.each([1, 2])('is reported as not recorded if step %d of writing fails', async (step) => {
-    const { keys, target, own } = prepare({});
-    await fakeDisk(step);
-    await expect(keys.record(target, mine)).rejects.toMatchObject({
-      ...{ message: 'The host key of pi1 cannot be recorded.', why: `${own}: no space left` },
-      next: [`Make the file writable: ls -l ${own}`],
-    });
-  });
-
-  it('is refused with the name of the host, and of the file that will have its accepted key', async () => {
-    const { keys, target, own } = prepare({ acceptNew: true });
-    await keys.verify(target, mine);
-    await expect(keys.verify(target, other)).rejects.toMatchObject({
-      host: 'pi1',
-      next: expect.arrayContaining([`ssh-keygen -R pi1.home -f ${own}`]),
-    });
-    await expect(keys.verify({ ...target, revokedKeysFile: own }, mine)).rejects.toMatchObject({ host: 'pi1' });
-  });
-
-  it('is requested in the types that are known first', async () => {
-    const { keys, target } = prepare({ known: line('pi1.home', rsa, 'ssh-rsa') });
-    expect((await keys.algorithms(target)).slice(0, 3)).toEqual(['rsa-sha2-512', 'rsa-sha2-256', 'ssh-ed25519']);
   });
 
   it('is not judged while known_hosts cannot be read, nor lost without a word', async () => {

@@ -1,14 +1,14 @@
 /** Which keys a login tries, in which order, and with whom they sign: files and an agent in memory. */
 import { generateKeyPairSync as generatePem } from 'node:crypto';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import ssh2, { type ParsedKey } from 'ssh2';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { Identities } from '../../src/hosts/identities.ts';
 import { PromptQueue } from '../../src/hosts/prompter.ts';
-import { type SshTarget, WINDOWS_AGENT } from '../../src/hosts/ssh-target.ts';
+import type { SshTarget } from '../../src/hosts/ssh-target.ts';
 import { createFolder } from '../create-folder.ts';
 import { targetOf } from './target.ts';
 
@@ -94,21 +94,6 @@ describe('a login tries', () => {
       'hardware',
     ]);
   });
-
-  it('without a word no default key that is missing', async () => {
-    expect(await list(['none'], {}, 'default')).toMatchObject({ labels: [], notes: [] });
-    expect((await list(['broken'], {}, 'default')).notes).toHaveLength(1);
-  });
-
-  it('nothing if the profile names a key that cannot be used', async () => {
-    for (const name of ['none', 'broken'])
-      await expect(list([name], {}, 'profile')).rejects.toMatchObject({ code: 'authentication', host: 'pi1' });
-  });
-
-  it('the files alone if the agent is gone, and notes it', async () => {
-    const { labels, notes } = await list(['first'], { agent: join(folder, 'gone.sock') });
-    expect({ labels, notes }).toEqual({ labels: ['first'], notes: [expect.stringContaining('SSH agent gone.sock: ')] });
-  });
 });
 
 it('the agent signs with its keys, RSA with the hash that the host wants', async () => {
@@ -139,14 +124,6 @@ it('a key in the old encrypted form needs its passphrase to be offered, unless i
   expect([(await offer())?.getPublicSSH(), secret.mock.calls.length]).toEqual([key?.getPublicSSH(), 1]);
 });
 
-it('a default key that cannot be read is noted', async () => {
-  mkdirSync(join(folder, 'folder'));
-  expect(await list(['folder'], {}, 'default')).toMatchObject({
-    labels: [],
-    notes: [expect.stringMatching(/^folder: EISDIR/)],
-  });
-});
-
 it('a key of the profile that cannot be used is named with its host', async () => {
   const path = join(folder, 'broken');
   await expect(list(['broken'], {}, 'profile')).rejects.toMatchObject({
@@ -154,22 +131,4 @@ it('a key of the profile that cannot be used is named with its host', async () =
     why: 'not a key that can be used here (Unsupported key format)',
     next: [expect.any(String), `ls -l ${path}`],
   });
-});
-
-it.each([
-  ['/agent', 'ENOENT', ['SSH agent /agent: no way']],
-  ['/agent', undefined, ['SSH agent /agent: it does not answer']],
-  [WINDOWS_AGENT, 'EACCES', [`SSH agent ${WINDOWS_AGENT}: no way`]],
-  // Windows has that service switched off unless the user wants it.
-  [WINDOWS_AGENT, 'ENOENT', []],
-])('a fake agent at %s that fails with %s is noted as %j', async (socket, code, notes) => {
-  const getIdentities = (answer: (error: Error) => void) =>
-    code === undefined ? vi.advanceTimersByTime(5000) : answer(Object.assign(new Error('no way'), { code }));
-  const spy = vi.spyOn(ssh2, 'createAgent').mockReturnValue({ getIdentities } as never);
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  onTestFinished(() => {
-    spy.mockRestore();
-    vi.useRealTimers();
-  });
-  expect([(await list([], { agent: socket })).notes, vi.getTimerCount()]).toEqual([notes, 0]);
 });

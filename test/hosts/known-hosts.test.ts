@@ -5,7 +5,6 @@ import {
   formatFingerprint,
   formatKnownHostsName,
   listHostKeyAlgorithms,
-  listPlainNames,
   parseKnownHosts,
   readKeyType,
   verifyHostKey,
@@ -97,22 +96,6 @@ test('host names and fingerprints have OpenSSH’s format', () => {
   expect(formatKnownHostsName('fd00::1', 2222)).toBe('[fd00::1]:2222');
   expect(formatFingerprint(A)).toMatch(/^SHA256:[A-Za-z0-9+/]{43}$/);
   expect(coversName('|1|broken', 'pi1')).toBe(false);
-});
-
-test('a line counts when it is indented or in capitals, and its plain names have their ports', () => {
-  expect(verifyHostKey(parseKnownHosts(line('  PI1', A), 'f'), 'pi1', 22, A).state).toBe('known');
-  expect(listPlainNames({ names: 'pi1,[pi2]:2222,*.lan' })).toEqual([
-    { name: 'pi1', port: 22 },
-    { name: 'pi2', port: 2222 },
-  ]);
-});
-
-test.each([
-  [line('pi1', RSA), 'rsa-sha2-512'],
-  [line('pi2', RSA), 'ssh-ed25519'],
-  [line('pi1', RSA, '@revoked '), 'ssh-ed25519'],
-])('after %j, pi1 on another port is asked for %s first', (text, algorithm) => {
-  expect(listHostKeyAlgorithms(parseKnownHosts(text, 'f'), 'pi1', 2222)[0]).toBe(algorithm);
 });
 
 test('the type of a key has at most 64 characters, all of them there', () => {

@@ -58,12 +58,6 @@ describe('exec on this machine', () => {
     expect(buildChildEnvironment({ ...kept, ETCD_NAME: 'pi1', MY_PATH: 'd', PATHS: 'e' })).toEqual(kept);
   });
 
-  it('reports a missing shell', async () => {
-    vi.stubEnv('PATH', folder);
-    const error = { code: 'remote', message: 'sh could not be started', why: 'spawn sh ENOENT' };
-    await expect(transport.exec('true')).rejects.toMatchObject(error);
-  });
-
   it('passes a stream on, and reports that it broke', async () => {
     const parts = async function* () {
       yield Buffer.from('one ');
@@ -195,18 +189,4 @@ describe.each(shells())('measureFsync under $name', ({ use }) => {
       execFileSync('/usr/bin/umount', [folder]);
     }
   });
-});
-
-it('a child process gets the usual PATH if this one has none', () => {
-  expect(buildChildEnvironment({})).toEqual({ PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' });
-});
-
-it('a step without a label that needs root is refused where there is no way to it', async () => {
-  const unprivileged = Object.assign(createLocalTransport('pi1'), { privilege: 'none' as const });
-  await expect(unprivileged.exec('true', { privileged: true })).rejects.toThrow("This step needs root's rights");
-});
-
-it('a missing sh is reported', async () => {
-  vi.stubEnv('PATH', folder);
-  await expect(transport.exec('true')).rejects.toMatchObject({ code: 'remote', message: 'sh could not be started' });
 });

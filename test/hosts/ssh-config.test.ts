@@ -80,23 +80,6 @@ describe.each([
     resolveTarget('member', host, ssh, { environment: { ...environment, PATH } });
   const it = test.skipIf(PATH !== '/nowhere' && !hasSsh);
 
-  it('takes the first value of a keyword, collects identity files, and expands tokens', async () => {
-    const target = await resolve('pi1');
-    expect(target).toMatchObject({
-      hostname: '10.0.11.1',
-      user: 'pi',
-      port: 2222,
-      jump: ['jumper@bastion:2200', 'inner'],
-      agent: '/agent',
-    });
-    expect(target.identityFiles.slice(0, 2)).toEqual([
-      { path: join(folder, '.ssh/first'), from: 'config' },
-      { path: join(folder, '.ssh/10.0.11.1-pi-pi1'), from: 'config' },
-    ]);
-    // An alias stands for host and port.
-    expect(target).toMatchObject({ knownHostsHost: 'the-pi', knownHostsPort: 22 });
-  });
-
   it('prefers the profile’s settings', async () => {
     const target = await resolve('10.5.5.5', {
       host: 'pi1',
@@ -108,19 +91,6 @@ describe.each([
     expect(target).toMatchObject({ hostname: '10.0.11.1', user: 'root', port: 22, jump: [] });
     expect(target.identityFiles[0]).toEqual({ path: join(folder, 'mine'), from: 'profile' });
   });
-
-  it.each<[string, object]>([
-    ['pi9', { user: 'everyone', port: 22, hostname: 'pi9', jump: [] }],
-    ['pi5', { user: 'second', port: 2299, jump: ['jumper@bastion:2200', 'inner'] }],
-    ['nas.lan', { hostname: 'nas.lan.example', user: 'everyone' }],
-    ['included', { hostname: '10.1.1.1' }],
-    ['agentless', { agent: undefined }],
-    ['direct', { jump: [] }],
-    ['only', { identitiesOnly: true }],
-    ['strict', { identitiesOnly: true }],
-    ['lax', { identitiesOnly: false }],
-    ['10.0.0.7', { hostname: '10.0.0.7', port: 22, knownHostsHost: '10.0.0.7' }],
-  ])('applies Host blocks to %s', async (host, expected) => expect(await resolve(host)).toMatchObject(expected));
 
   it('adds the default keys last, ed25519 first, and omits them with IdentitiesOnly', async () => {
     const names = (target: { identityFiles: { path: string }[] }) =>

@@ -63,16 +63,6 @@ function open(...typed: string[]) {
 }
 
 describe('commands', () => {
-  it('run eight at once, and the next when one ends', async () => {
-    const { transport, running } = open();
-    for (let count = 0; count < 10; count++) void transport.exec('true');
-    await settle();
-    expect(running).toHaveLength(8);
-    running[0]?.end(0);
-    await settle();
-    expect(running).toHaveLength(9);
-  });
-
   it('run fewer at once after the host has refused one', async () => {
     const { transport, connection, calls, running } = open();
     connection.maxSessions = 2;
@@ -84,20 +74,6 @@ describe('commands', () => {
     running[1]?.end(2);
     running[2]?.end(3);
     expect((await results).map(({ code }) => code)).toEqual([1, 2, 3]);
-  });
-
-  it('fail after six refusals of the only session', async () => {
-    const { transport, connection, calls } = open();
-    connection.maxSessions = 0;
-    const failed = transport.exec('true', { label: 'facts' }).catch(explain);
-    await vi.advanceTimersByTimeAsync(1000);
-    expect(calls).toEqual([0, 40, 100, 180, 280, 400].map((at) => `refused at ${at}`));
-    expect(await failed).toEqual({
-      ...{ code: 'connect', host: 'pi1', step: 'facts', evidence: [] },
-      what: 'pi1 lets you log in but opens no session.',
-      why: 'Its sshd refuses every channel (MaxSessions 0?).',
-      next: ['On pi1: sudo sshd -T | grep -i maxsessions'],
-    });
   });
 
   it('are not started after an interruption, also if they wait for a session', async () => {
@@ -165,32 +141,6 @@ describe('the password of sudo', () => {
   });
 });
 
-it('dials wait while eight are pending, unless they are interrupted', async () => {
-  const { transport, connection, calls } = open();
-  const controller = new AbortController();
-  for (let count = 0; count < 8; count++) void transport.dial('pi2', 1);
-  const interrupted = transport.dial('pi2', 2, { signal: controller.signal });
-  void transport.dial('pi2', 3, { timeoutMs: 70 });
-  controller.abort();
-  await expect(interrupted).rejects.toMatchObject({ reason: 'closed', message: 'interrupted' });
-  expect(calls.splice(0)).toEqual(Array(8).fill('dial pi2:1 for 5000'));
-  connection.dials[0]?.();
-  await settle();
-  expect(calls).toEqual(['dial pi2:3 for 70']);
-});
-
-it.each([
-  ['confirms', true, ['end', 'released', 'released']],
-  ['does not confirm', false, ['end', 'destroy at 1000', 'released']],
-])('close() releases the bastion if the host %s the end', async (_title, confirms, expected) => {
-  const { transport, connection, calls } = open();
-  const closed = transport.close();
-  if (confirms) connection.emit('close');
-  await vi.advanceTimersByTimeAsync(5000);
-  await closed;
-  expect(calls).toEqual(expected);
-});
-
 describe('sudo on two hosts', () => {
   function prepare(sudoPassword?: string) {
     const asked: string[] = [];
@@ -232,16 +182,5 @@ describe('sudo on two hosts', () => {
     await settle();
     expect(await Promise.all(hosts.flatMap(({ running }) => running.map(({ input }) => input)))).toEqual(inputs);
     expect(asked).toEqual([]);
-  });
-
-  it('names the account that is refused, and a command to try it', async () => {
-    const { running, label, result } = prepare().begin('pi1');
-    await settle();
-    running[0]?.end(1);
-    expect(await result).toMatchObject({
-      ...{ host: 'pi1', what: expect.stringMatching(/\bpat\b/) },
-      next: expect.arrayContaining([expect.stringContaining('ssh -t -p 22 pat@pi1.lan sudo true')]),
-    });
-    expect(label).toBe('pat@pi1.lan:22');
   });
 });

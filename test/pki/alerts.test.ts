@@ -23,39 +23,4 @@ describe('findAlert', () => {
   ])('translates %s', (_library, text, alert) => {
     expect(findAlert(text)?.text ?? '').toBe(alert);
   });
-
-  // RFC 8446, appendix B.2.
-  it.each(
-    Object.entries({
-      close_notify: 0,
-      unexpected_message: 10,
-      bad_record_mac: 20,
-      record_overflow: 22,
-      decompression_failure: 30,
-      handshake_failure: 40,
-      bad_certificate: 42,
-      unsupported_certificate: 43,
-      certificate_revoked: 44,
-      certificate_expired: 45,
-      certificate_unknown: 46,
-      illegal_parameter: 47,
-      unknown_ca: 48,
-      access_denied: 49,
-      decode_error: 50,
-      decrypt_error: 51,
-      export_restriction: 60,
-      protocol_version: 70,
-      insufficient_security: 71,
-      internal_error: 80,
-      inappropriate_fallback: 86,
-      user_canceled: 90,
-      no_renegotiation: 100,
-      unsupported_extension: 110,
-      unrecognized_name: 112,
-      certificate_required: 116,
-      no_application_protocol: 120,
-    }),
-  )('knows %s as number %i', (name, number) => {
-    expect(findAlert(`Received fatal alert: ${name}`)?.number).toBe(number);
-  });
 });

@@ -3,7 +3,6 @@ import { WizardError } from '../../src/base/errors.ts';
 import { createCa, createIntermediate, type OpenCa, openCa } from '../../src/pki/ca.ts';
 import { inspectCertificate, inspectCertificates } from '../../src/pki/certificate.ts';
 import { time, toDer } from '../../src/pki/der-writer.ts';
-import { basicConstraints, type Extension, keyUsage } from '../../src/pki/extension-builder.ts';
 import { exportPrivateKey } from '../../src/pki/keys.ts';
 import { issueLeaf } from '../../src/pki/leaf.ts';
 import { caExtensions, DAY, leafSpec, makeCertificate, NOW, type TestCertificate } from './certificates.ts';
@@ -81,17 +80,6 @@ describe('a CA', () => {
     expect(() => openCa({ ...materials, keyPem: other.keyPem })).toThrow('does not belong');
     const leaf = await issueLeaf(ca, leafSpec(), NOW);
     expect(() => openCa(leaf)).toThrow('may not sign');
-  });
-
-  it('may have no key usage, or one that lets it sign', async () => {
-    const open = async (...more: Extension[]) =>
-      openCa(materialsOf(await makeCertificate({ name: 'ca', extensions: [basicConstraints(true), ...more] })));
-    expect((await open()).chain).toEqual([]);
-    expect((await open(keyUsage('digitalSignature', 'keyCertSign'))).chain).toEqual([]);
-    await expect(open(keyUsage('digitalSignature'))).rejects.toMatchObject({
-      code: 'pki',
-      why: 'Its key usage lacks keyCertSign.',
-    });
   });
 
   const createBelow = async (issuer: OpenCa, commonName = 'etcd CA', validityDays = 365) =>

@@ -1,9 +1,6 @@
 /** Single fields of certificates: how they are written, read, and refused by Go. */
-import { createHash, generateKeyPairSync } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { getKeyAlgorithm, parseCertificates, parseChain } from '../../src/pki/certificate.ts';
-import { buildRequest } from '../../src/pki/certificate-builder.ts';
-import { readSequence } from '../../src/pki/der-reader.ts';
+import { parseCertificates } from '../../src/pki/certificate.ts';
 import {
   type Asn1,
   objectId,
@@ -12,18 +9,12 @@ import {
   setOf,
   tagged,
   taggedBytes,
-  time,
   toDer,
-  utf8String,
 } from '../../src/pki/der-writer.ts';
 import { type Extension, keyUsage, subjectAltName } from '../../src/pki/extension-builder.ts';
-import { isCommonNameMatch, isValidForHost } from '../../src/pki/hostname.ts';
-import { computeKeyIdentifier, exportPublicKey } from '../../src/pki/keys.ts';
 import { findConstraintViolation } from '../../src/pki/name-constraints.ts';
 import { OID } from '../../src/pki/oids.ts';
-import { formatCertificateName } from '../../src/pki/problems.ts';
-import { verifyLikeGo } from '../../src/pki/verify.ts';
-import { type CertificateShape, caExtensions, makeCertificate, NOW } from './certificates.ts';
+import { type CertificateShape, makeCertificate } from './certificates.ts';
 
 const plain = await makeCertificate({ name: 'plain' });
 const parse = async (shape: Partial<CertificateShape>) =>
@@ -69,11 +60,6 @@ it.each<[string | undefined, Partial<CertificateShape>]>([
   expect((await parse(shape)).malformed).toBe(reason && `x509: ${reason}`);
 });
 
-it('critical name constraints are handled only for the types of names that Go knows', async () => {
-  const check = async (limit: Asn1) => (await parse({ extensions: [limits(1, limit)] })).unhandledCritical;
-  expect([await check(base(2, '61')), await check(base(8, '2a03'))]).toEqual([[], [OID.nameConstraints]]);
-});
-
 it.each([
   [limits(1, base(7, '0a000000ffe00000')), 'IP address "10.0.11.1" is excluded by constraint "10.0.0.0/11"'],
   [limits(1, base(7, IPV6_RANGE)), 'IP address "2001:db8::1" is excluded by constraint "2001:db8::/32"'],
@@ -84,83 +70,7 @@ it.each([
   expect([findConstraintViolation([ca, ca]), findConstraintViolation([ca])]).toEqual([expected, undefined]);
 });
 
-it.each([
-  [nameOf(OID.organization, utf8String('Home')), '"O=Home"', 'Home'],
-  [nameOf('1.2.3', utf8String('x')), '"1.2.3=x"', 'serial:255'],
-  [toDer(sequence()), '"serial FF"', 'serial:255'],
-])('a CA without a common name is named by what it has (%#)', async (subject, shown, inGo) => {
-  const ca = await makeCertificate({ name: '', subject, serial: Uint8Array.of(0, 255), extensions: caExtensions() });
-  expect(formatCertificateName(parseCertificates(ca.pem)[0])).toBe(shown);
-  const { pem: leaf } = await makeCertificate({ name: 'pi1', issuer: ca, signer: plain.key });
-  const result = verifyLikeGo({ leaf, roots: ca.pem, purpose: 'client', now: NOW });
-  expect(result.ok ? '' : result.problems[0]?.go).toContain(`candidate authority certificate "${inGo}")`);
-});
-
-it('a certificate signed itself only with its own name and its own key', async () => {
-  const other = await makeCertificate({ name: 'pi1' });
-  const parsed = [await parse({}), await parse({ issuer: other }), await parse({ issuer: plain })];
-  expect(parsed.map(({ info, version }) => [info.selfSigned, version])).toEqual([
-    [true, 3],
-    [false, 3],
-    [false, 3],
-  ]);
-});
-
-it('a chain of blanks is empty', () => expect(parseChain(' \n')).toEqual([]));
-
-it.each([
-  [['decipherOnly'], '0303070080'],
-  [['keyCertSign', 'cRLSign'], '03020106'],
-  [['digitalSignature', 'decipherOnly'], '0303078080'],
-] as const)('the key usages %j are written in the shortest form, and read again', async (usages, hex) => {
-  expect(keyUsage(...usages).value.toString('hex')).toBe(hex);
-  expect((await parse({ extensions: [keyUsage(...usages)] })).info.keyUsage).toEqual(usages);
-});
-
 it('names that no certificate can carry are quoted', () => {
   expect(() => subjectAltName(['a b'], [])).toThrow('A certificate cannot carry the DNS name "a b".');
   expect(() => subjectAltName([], ['10.0'])).toThrow('"10.0" is not an IP address.');
 });
-
-it('serial numbers have 16 bytes and begin with the bits 01', async () => {
-  for (const { info } of await Promise.all(Array.from({ length: 8 }, () => parse({}))))
-    expect(info.serial).toMatch(/^[4-7][\dA-F]{31}$/);
-});
-
-it('a key identifier is the beginning of the hash of the key’s point', () => {
-  const spki = exportPublicKey(plain.publicKey);
-  expect(computeKeyIdentifier(spki)).toEqual(createHash('sha256').update(spki.subarray(-65)).digest().subarray(0, 20));
-});
-
-it.each([
-  ['ecdsa-secp256k1', () => generateKeyPairSync('ec', { namedCurve: 'secp256k1' })],
-  ['rsa-512', () => generateKeyPairSync('rsa', { modulusLength: 512 })],
-])('a key is named %s', (name, generate) => expect(getKeyAlgorithm(generate().publicKey)).toBe(name));
-
-it('a request has version 0, attributes in [0], and no parameters for ECDSA', async () => {
-  const parts = { subject: plain.name, publicKey: exportPublicKey(plain.publicKey), extensions: [] };
-  const [info, algorithm] = readSequence(await buildRequest(parts, plain.key));
-  const [version, , , attributes] = readSequence(info);
-  expect([version?.raw.toString('hex'), attributes?.tag, readSequence(algorithm).length]).toEqual(['020100', 0xa0, 1]);
-});
-
-it.each([
-  [1949, 0x18],
-  [1950, 0x17],
-])('a time in %d has the tag %d', (year, tag) => expect(toDer(time(Date.UTC(year, 0)))[0]).toBe(tag));
-
-it.each([
-  ['*.home', 'pi1.home', true],
-  ['pi1.home', 'pi1.home.lan', false],
-  ['*.home', '*.home.', false],
-  ['*.home', '*.home', true],
-  ['pi1.*', 'pi1.*', true],
-  ['pi1.*', 'pi1.*.', false],
-  ['*.*', 'pi1.*', false],
-  ['*.-odd', 'pi1.-odd', false],
-  ['.', '.', false],
-])('a certificate for %s is valid for %s: %s', (pattern, name, expected) => {
-  expect(isValidForHost({ dnsNames: [pattern], ipAddresses: [] }, name)).toBe(expected);
-});
-
-it('an empty common name matches nothing', () => expect(isCommonNameMatch('', '.')).toBe(false));

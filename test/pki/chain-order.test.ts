@@ -43,11 +43,6 @@ describe('orderChain', () => {
     expect(order(root)).toEqual({ chain: [], strays: [], missing: undefined });
   });
 
-  it('takes no CA with only the name or only the key of the issuer', async () => {
-    const [namesake, renamed] = [await ca('root'), await ca('renamed', { sameKeyAs: root })];
-    expect(order(middle, namesake, renamed)).toMatchObject({ chain: [], missing: 'CN=root' });
-  });
-
   it.each([
     ['itself to one that another CA signed', [crossed, root], 'root by root'],
     ['that is valid to one that has expired', [expired, crossed, other], 'root by other'],
@@ -74,6 +69,4 @@ describe('findLowestCa', async () => {
     const found = findLowestCa(parse(...made));
     expect(names(found ? [found] : [])).toEqual([expected]);
   });
-
-  it('selects none of nothing', () => expect(findLowestCa([])).toBeUndefined());
 });

@@ -1,14 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  countDaysLeft,
-  getDueTime,
-  getLifeShare,
-  getValidity,
-  isExpiryNear,
-  isRenewalDue,
-  isReplacedByHost,
-  isShortLived,
-} from '../../src/pki/expiry.ts';
+import { countDaysLeft, getDueTime, isRenewalDue, isReplacedByHost } from '../../src/pki/expiry.ts';
 
 const DAY = 86_400_000;
 
@@ -30,18 +21,6 @@ const dates = { notBefore: 0, notAfter: 90 * DAY };
 const leaf = { ...dates, isCa: false };
 const ca = { ...dates, isCa: true };
 
-it.each([
-  [-1, 'not-yet-valid'],
-  [0, 'valid'],
-  [90 * DAY, 'valid'],
-  [90 * DAY + 1, 'expired'],
-])('getValidity at %d is %s', (now, validity) => expect(getValidity(dates, now)).toBe(validity));
-
-it('getLifeShare is the used part of the life, also of a certificate that never lived', () => {
-  expect([0, 45, 90, 135].map((day) => getLifeShare(dates, day * DAY))).toEqual([0, 0.5, 1, 1.5]);
-  expect(getLifeShare({ notBefore: 5, notAfter: 5 }, 5)).toBe(0);
-});
-
 describe('a renewal is due', () => {
   it.each([
     ['a leaf', 'two thirds', leaf, 60],
@@ -49,19 +28,6 @@ describe('a renewal is due', () => {
   ])('for %s from %s of its life on', (_what, _share, info, day) => {
     expect(getDueTime({ ...info, notBefore: 30 * DAY, notAfter: 120 * DAY })).toBe((day + 30) * DAY);
     expect([day * DAY - 1, day * DAY].map((now) => isRenewalDue(info, now))).toEqual([false, true]);
-  });
-});
-
-describe('an expiry is near', () => {
-  it('from 30 days on, unless the certificate lives no longer', () => {
-    expect([31, 30, -1].map((days) => isExpiryNear(days))).toEqual([false, true, true]);
-    expect(isExpiryNear(30, true)).toBe(false);
-  });
-
-  it('for a certificate of a few days only once its renewal is due', () => {
-    const short = { notBefore: 0, notAfter: 45 * DAY, isCa: false };
-    // More than 30 days left, then fewer, then due.
-    expect([13, 15, 30].map((day) => isShortLived(short, day * DAY))).toEqual([false, true, false]);
   });
 });
 

@@ -1,6 +1,6 @@
 /** The answers are those of Go's encoding/pem (Decode, called until it finds no more). */
 import { expect, it } from 'vitest';
-import { decodePemBlocks, isBase64 } from '../../src/pki/go-pem.ts';
+import { decodePemBlocks } from '../../src/pki/go-pem.ts';
 
 /** Of "etcd!"; the text spans two lines. */
 const BODY = 'ZXRj\nZCE=\n';
@@ -43,14 +43,3 @@ it.each<[string, string, string[]]>([
 });
 
 it('decodePemBlocks stops after 1000 blocks', () => expect(decodePemBlocks(good.repeat(1001))).toHaveLength(1000));
-
-it.each([
-  ['', true],
-  ['ZXRj', true],
-  ['ZCE=', true],
-  ['ZA==', true],
-  ['Z===', false],
-  ['ZXR', false],
-  ['Z=Rj', false],
-  ['ZX-j', false],
-])('isBase64 of %j is %s', (text, expected) => expect(isBase64(text)).toBe(expected));

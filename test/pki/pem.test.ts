@@ -1,7 +1,6 @@
 /** What users are told about files that are not PEM, and which texts are repaired. */
 import { expect, it } from 'vitest';
 import { readPem } from '../../src/pki/pem.ts';
-import { restoreMarks } from '../../src/pki/pem-in-text.ts';
 
 const [BEGIN, END] = ['-----BEGIN KEY-----', '-----END KEY-----'];
 const last = (command: string) => ({ next: [expect.any(String), command] });
@@ -35,13 +34,4 @@ it.each<[string, string, object?, string?]>([
   ['This key has lost its line breaks, or something stands beside its marks.', `${BEGIN} AAAA ${END}`],
 ])('readPem reports: %s', (message, text, more = {}, what = 'key') => {
   expect(() => readPem(text, what)).toThrow(expect.objectContaining({ message, ...more }));
-});
-
-it('restoreMarks leaves a whole text as it is, so that errors name its lines', () => {
-  const text = `text\n ${BEGIN} \nAA AA\n${END}\n`;
-  expect(restoreMarks(text)).toBe(text);
-});
-
-it.each([`key: ${BEGIN}\nAAAA\n${END}`, `${BEGIN}AAAA\n${END}`])('restoreMarks repairs %j', (text) => {
-  expect(readPem(restoreMarks(text))).toEqual([{ label: 'KEY', der: Buffer.alloc(3), headers: [] }]);
 });

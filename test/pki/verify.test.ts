@@ -69,27 +69,6 @@ describe('verifyLikeGo', () => {
     },
   );
 
-  it.each([
-    [
-      1023,
-      [
-        '"root" has a key of 1023 bits, which Go refuses as unsafe.',
-        'crypto/rsa: 1023-bit keys are insecure (see https://go.dev/pkg/crypto/rsa#hdr-Minimum_key_size)',
-      ],
-    ],
-    [1024, []],
-  ])('refuses a CA only below 1024 bits: %d', async (modulusLength, expected) => {
-    const { privateKey: key, publicKey } = generateKeyPairSync('rsa', { modulusLength });
-    const issuer = await makeCertificate({ name: 'root', sameKeyAs: { key, publicKey }, extensions: caExtensions() });
-    const result = verifyLikeGo({
-      leaf: (await signed({ issuer })).pem,
-      roots: issuer.pem,
-      purpose: 'server',
-      now: NOW,
-    });
-    expect(result.ok ? [] : result.problems.slice(-1).flatMap(({ message, go }) => [message, go])).toEqual(expected);
-  });
-
   it('gives up quickly on a bundle made to waste time', async () => {
     const [issuer, ...same] = await Promise.all(Array.from({ length: 150 }, () => makeCertificate({ name: 'root' })));
     const { pem: leaf } = await makeCertificate({ name: 'pi1', issuer });

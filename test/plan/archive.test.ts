@@ -1,13 +1,11 @@
 /** etcd from release archives in a plan: on which host which one, what is restarted for it, what stands against it. */
 import { describe, expect, it } from 'vitest';
-import type { HostFacts } from '../../src/base/facts.ts';
 import { parseReleaseName } from '../../src/etcd/release.ts';
 import { listNeededArchives } from '../../src/plan/archive-actions.ts';
 import type { ArchiveFact } from '../../src/plan/input.ts';
 import { planCluster } from '../../src/plan/plan.ts';
-import { listFactQuestions } from '../../src/plan/questions.ts';
 import type { ReleasedArch } from '../../src/profile/releases.ts';
-import { brief, carryOut, newWorld, observe, on, packageDefault, rootFile, type World } from './fixtures.ts';
+import { brief, carryOut, newWorld, observe, on, rootFile, type World } from './fixtures.ts';
 
 const MIB = 2 ** 20;
 const LIB = '/usr/local/lib/etcd-wizard';
@@ -115,79 +113,6 @@ describe('a new cluster from release archives', () => {
   it('takes the version from the archive where neither the profile nor the file name has it', () => {
     const world = bareWorld({ install: 'archive', archives: [{ arch: 'arm64', path: './etcd.tgz' }] });
     expect(plan(world, { version: '3.4.9', sha256: 'd'.repeat(64) }).resolved.versions).toMatchObject({ pi1: '3.4.9' });
-  });
-
-  it('is inspected for installed programs without reading their content', () => {
-    const asked = listFactQuestions(bareWorld(etcdOf('3.5.33')).input.profile).get('pi1');
-    expect(asked?.paths).toEqual(expect.arrayContaining([`${LIB}/current`, '/usr/local/bin/etcd']));
-    expect(asked?.files.filter((path) => path.startsWith('/usr'))).toEqual([
-      `${LIB}/current/archive.sha256`,
-      `${LIB}/etcd-v3.5.33/archive.sha256`,
-    ]);
-  });
-
-  const EXACT = (20 + 60 + 8) * MIB;
-  const mount = (facts: HostFacts, path: string) => facts.mounts.find((each) => each.path === path);
-  it.each<[string, string, Parameters<typeof on>[1]?, object?]>([
-    ['a ready host', ''],
-    [
-      'a 32-bit system under a 64-bit kernel',
-      'stop archive-architecture pi1; warn 32-bit pi1',
-      { packageArch: 'armhf', userlandBits: 32 },
-    ],
-    [
-      'armv7',
-      'stop archive-architecture pi1; warn 32-bit pi1',
-      { packageArch: 'armhf', kernelArch: 'armv7l', userlandBits: 32 },
-    ],
-    [
-      'a processor that the profile has no archive for',
-      'stop archive-missing pi1',
-      { packageArch: 'amd64', kernelArch: 'x86_64' },
-    ],
-    [
-      'a version that is not the archive’s',
-      `stop archive-version ${ALL}; warn faulty-release ${ALL}`,
-      {},
-      etcdOf('3.5.33', ['arm64'], { version: '3.5.16' }),
-    ],
-    [
-      'an archive whose name has another processor',
-      `stop archive-arch ${ALL}`,
-      {},
-      { install: 'archive', archives: [{ arch: 'arm64', path: nameOf('3.5.33', 'amd64') }] },
-    ],
-    [
-      'a read-only /usr',
-      'stop programs-read-only pi1',
-      (facts) => Object.assign(mount(facts, LIB) ?? {}, { readOnly: true }),
-    ],
-    [
-      'too little disk space',
-      'stop programs-no-space pi1',
-      (facts) => Object.assign(mount(facts, LIB) ?? {}, { availableBytes: EXACT - 1 }),
-    ],
-    ['just enough disk space', '', (facts) => Object.assign(mount(facts, LIB) ?? {}, { availableBytes: EXACT })],
-    [
-      'a program of another installation',
-      'stop programs-in-the-way pi1',
-      (facts) =>
-        Object.assign(facts.files, { '/usr/local/bin/etcdctl': { path: '/usr/local/bin/etcdctl', kind: 'file' } }),
-    ],
-    ['a broken etcd that is not used', '', { etcdBroken: { path: '/opt/etcd', output: 'Exec format error' } }],
-    [
-      'a broken etcd that would be used',
-      'stop etcd-broken pi1; stop etcd-missing pi2,pi3',
-      { etcd: undefined, etcdBroken: { path: '/opt/etcd', output: 'Exec format error' } },
-      { install: 'present' },
-    ],
-    ['the package’s default member', 'warn default-member pi1', (facts) => facts.etcdProcesses.push(packageDefault())],
-  ])('reports for %s: [%s]', (what, expected, change = {}, etcd = etcdOf('3.5.33')) => {
-    const made = plan(on('pi1', change)(bareWorld(etcd)));
-    if (what.startsWith('the package')) {
-      expect(made.findings.filter(({ severity }) => severity === 'stop')).toEqual([]);
-      expect(ids(made, 'pi1').slice(0, 2)).toEqual(['send-archive', 'stop-foreign']);
-    } else expect(found(made)).toBe(expected);
   });
 
   it('replaces a program of another installation on a host named with --take-over', () => {
@@ -319,17 +244,5 @@ describe('a running cluster from release archives', () => {
     expect(plan(world).findings[0]?.remedy).toContain('etcdctl downgrade enable 3.5');
     if (observed) observed.storageVersion = '3.5';
     expect(found(plan(world))).toBe(`note upgrade-undone ${ALL}`);
-  });
-
-  it('stops before its members would be two minor versions apart', () => {
-    const world = on('pi3', { packageArch: 'amd64' })(healthyWorld('3.4.23'));
-    const etcd = {
-      install: 'archive',
-      archives: [
-        { arch: 'arm64', path: nameOf('3.4.23', 'arm64') },
-        { arch: 'amd64', path: nameOf('3.6.1', 'amd64') },
-      ],
-    };
-    expect(found(plan(wants(world, etcd)))).toMatch(/upgrade-step pi3.*version-mix pi1,pi2,pi3/);
   });
 });

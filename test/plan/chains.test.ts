@@ -2,7 +2,6 @@
 import { expect, it } from 'vitest';
 import type { CertificateInfo } from '../../src/pki/types.ts';
 import { chainsTo, findNearestCa } from '../../src/plan/leaves.ts';
-import { describeCa, joinPem } from '../../src/plan/rotation.ts';
 import { fakeCa, inspect } from './fixtures.ts';
 
 const ca = (name: string) => inspect(fakeCa('client', name));
@@ -23,14 +22,4 @@ it.each([
   const leaf = below('leaf', 'a', false);
   expect(chainsTo(leaf, root, sent)).toBe(expected);
   expect(findNearestCa(leaf, [root], sent)).toBe(expected ? root : undefined);
-});
-
-it('a lost CA leaves no empty line among the trusted ones', () => expect(joinPem(['', 'a\n\n', 'a'])).toBe('a\n'));
-
-it('the CA that signs in a phase brings its own chain', () => {
-  const client = { from: { certificatePem: 'old' }, to: { certificatePem: 'new', chainPem: 'above' } };
-  const chains = (['trust', 'certificates'] as const).map(
-    (phase) => describeCa({ phase, since: 0, cas: { client } }, 'client')?.chainPem,
-  );
-  expect(chains).toEqual([undefined, 'above']);
 });

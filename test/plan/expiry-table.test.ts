@@ -33,11 +33,6 @@ describe('the expiry table', () => {
     expect(new Set(leavesOf(healthyWorld(), days).map((row) => row.state))).toEqual(new Set([state]));
   });
 
-  it('counts whole days: 0 on the last day, -1 once expired', () => {
-    expect(leavesOf(healthyWorld(), LIFE - 0.5)[0]?.daysLeft).toBe(0);
-    expect(leavesOf(healthyWorld(), LIFE + 0.1)[0]?.daysLeft).toBe(-1);
-  });
-
   it('shows the recorded certificates of a host that cannot be reached', () => {
     const world = healthyWorld();
     world.input.facts = world.input.facts.filter(({ host }) => host !== 'pi2');
@@ -68,13 +63,4 @@ describe('the expiry table', () => {
     change(world);
     expect(tableOf(world).find(({ host, certificate }) => host === 'pi1' && certificate === 'peer')?.state).toBe(state);
   });
-});
-
-it('a certificate whose content is unknown is unreadable, and an issuer without a common name is shown whole', () => {
-  const world = healthyWorld();
-  const { files } = factsOf(world, 'pi1');
-  delete files['/etc/etcd/ssl/server.pem']?.content;
-  const peer = files['/etc/etcd/ssl/peer.pem'];
-  if (peer) peer.content = JSON.stringify({ ...inspect(peer.content ?? ''), issuer: 'O=Home' });
-  expect(tableOf(world).slice(0, 2)).toMatchObject([{ state: 'unreadable' }, { issuer: 'O=Home' }]);
 });

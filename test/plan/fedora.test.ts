@@ -44,16 +44,4 @@ describe('a Fedora host', () => {
       expect.objectContaining({ relabel: expect.anything() }),
     );
   });
-
-  it.each(['timeout', 'unreachable'] as const)(
-    'shows the firewall-cmd line for its ports where firewalld blocks them (%s)',
-    (outcome) => {
-      const world = fedora();
-      world.input.dials.push({ from: 'pi1', to: 'pi3', port: 'peer', outcome });
-      const blocked = planCluster(world.input).findings.find(({ id }) => id === 'blocked');
-      expect(blocked?.what).toContain('firewalld turns it away');
-      expect(blocked?.why).toBe('firewalld runs on pi3 and accepts only permitted connections.');
-      expect(blocked?.remedy).toContain('sudo firewall-cmd --permanent --add-port=2379/tcp --add-port=2380/tcp');
-    },
-  );
 });

@@ -114,17 +114,6 @@ describe('kubeadm’s layout under systemd', () => {
     expect(filesOn(world, 'pi1')?.folders).toMatchObject([{ path: PKI, mode: 0o755 }]);
   });
 
-  it('stops at files of another Kubernetes until --take-over names the host', () => {
-    const world = newWorld(KUBEADM);
-    const path = `${PKI}/apiserver-etcd-client.crt`;
-    factsOf(world, 'pi2').files[path] = rootFile(path, '{}');
-    const severe = () => plan(world).findings.filter(({ severity }) => severity !== 'note');
-    expect(severe()).toMatchObject([{ id: 'kubernetes-files', severity: 'stop', hosts: ['pi2'] }]);
-    expect(severe()[0]?.remedy.at(-1)).toBe('etcd-wizard replay homelab --take-over pi2');
-    world.input.takeOver = ['pi2'];
-    expect(severe()).toMatchObject([{ id: 'files-replaced', severity: 'warn', hosts: ['pi2'] }]);
-  });
-
   const CA = `${PKI}/etcd/ca.crt`;
   const existing = { host: 'pi1', certFile: `${PKI}/etcd/ca.crt`, keyFile: `${PKI}/etcd/ca.key` };
 

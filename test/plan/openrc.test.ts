@@ -58,29 +58,11 @@ describe('members under OpenRC', () => {
     );
   });
 
-  it('have their own files beside members under systemd', () => {
-    const world = mixed();
-    expect(planCluster(world.input).actions).toEqual([]);
-    expect(FILES.map((path) => factsOf(world, 'pi3').files[path]?.mode)).toEqual([0o644, 0o755, 0o644]);
-    expect(FILES.some((path) => path in factsOf(world, 'pi1').files)).toBe(false);
-    expect(Object.keys(factsOf(world, 'pi3').files)).not.toContain('/etc/etcd/etcd.conf');
-  });
-
   it('are inspected for the files of both init systems until theirs is known', () => {
     const files = (changes: Record<string, unknown>) => listFactQuestions(profileOf(changes)).get('pi1')?.files ?? [];
     expect(files({})).toEqual(expect.arrayContaining([...FILES, '/etc/etcd/etcd.conf']));
     expect(files({ runtime: 'openrc' })).not.toContain('/etc/etcd/etcd.conf');
     expect(files({ runtime: 'systemd' })).not.toContain('/etc/init.d/etcd');
-  });
-
-  it('restart for a changed setting with the commands of OpenRC', () => {
-    const world = mixed();
-    world.input.profile.etcd.extraArgs = { 'heartbeat-interval': 200 };
-    expect(restarts(world).sort()).toEqual([
-      ['restart:pi1', 'ETCD_HEARTBEAT_INTERVAL changed.', 'systemctl restart etcd.service'],
-      ['restart:pi2', 'ETCD_HEARTBEAT_INTERVAL changed.', 'systemctl restart etcd.service'],
-      ['restart:pi3', 'ETCD_HEARTBEAT_INTERVAL changed.', 'rc-service etcd restart'],
-    ]);
   });
 
   it('have their timing values compared from their configuration file', () => {

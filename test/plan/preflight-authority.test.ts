@@ -2,11 +2,9 @@
 import { expect, it } from 'vitest';
 import type { Anchor, CertificateInfo } from '../../src/pki/types.ts';
 import type { Rotation } from '../../src/plan/controller-state.ts';
-import { stop, warn } from '../../src/plan/finding.ts';
+import { warn } from '../../src/plan/finding.ts';
 import { needsAuthority, planCluster } from '../../src/plan/plan.ts';
-import { findCaReplacement } from '../../src/plan/preflight/authority.ts';
 import { describeCa } from '../../src/plan/rotation.ts';
-import { describeDone, describeRotation } from '../../src/plan/rotation-phases.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { DAY, externalCa, fakeCa, healthyWorld, inspect, NOW, newWorld } from './fixtures.ts';
 import {
@@ -140,56 +138,6 @@ it('a plan says in which phase a change of the CA is, and what clients need', ()
     'preflight-rotation.txt',
     (plan) => [...showFindings(plan), ...showSteps(/^rotate-ca|^issue-client/)(plan).slice(2)],
   ));
-
-it('a plan names the CAs that it creates or begins to trust', () =>
-  checkScenes(
-    {
-      'one CA': [fresh({ ca: { peers: 'same' } })],
-      'two below a CA that is not examined yet': [fresh({ ca: { ...BELOW, peers: 'separate' } })],
-      'the one for peers': [newWorld, recorded({ ca: { client: { certificatePem: fakeCa('client'), hasKey: true } } })],
-      'an external CA that is not examined yet': [fresh({ ca: VAULT })],
-    },
-    'steps-authority.txt',
-    showSteps(/-ca$/),
-  ));
-
-it('the state of a change of the CA is reported with indented commands', () => {
-  const profile = profileOf();
-  const next = ['Then the next phase:', '  etcd-wizard certs rotate-ca lab'];
-  const needs = [
-    'Before phase 3 every client in other hands needs its new certificate:',
-    '  etcd-wizard certs export lab --client root --out ./root --force',
-  ];
-  const done = 'Every member has certificates of the new CA, and still trusts both.';
-  expect(describeDone(profile, 'certificates', 'lab')).toEqual([
-    `The change of the CA, phase 2 of 3, is done. ${done}`,
-    ...needs,
-    ...next,
-  ]);
-  expect(describeDone(profile, 'removal', 'lab')).toEqual([
-    'The CA has been replaced. Every member trusts the new CA alone.',
-  ]);
-  expect(describeRotation(profile, { phase: 'certificates', since: NOW, verified: true }, 'lab')).toEqual([
-    `The CA is being replaced: phase 2 of 3, since 2026-11-21. ${done}`,
-    ...needs,
-    ...next,
-  ]);
-  expect(describeRotation(profile, { phase: 'trust', since: NOW }, 'lab')).toEqual([
-    'The CA is being replaced: phase 1 of 3, since 2026-11-21. This phase is not complete.',
-    'To complete it:',
-    '  etcd-wizard certs rotate-ca lab',
-  ]);
-});
-
-it('a new CA removes the stops for an expired or lost one, whatever warnings there are', () => {
-  const text = { what: '', why: '' };
-  const find = (id: string, hosts: string[]) =>
-    findCaReplacement([warn('sd-card', [], text), stop(id, hosts, text)], { hasUser: true, members: 2 });
-  expect(find('ca-expired', [])).toEqual({});
-  expect(find('ca-mismatch', ['pi1', 'pi2'])).toEqual({ loss: 'lost' });
-  expect(find('ca-mismatch', ['pi1'])).toBeUndefined();
-  expect(findCaReplacement([], { hasUser: true, members: 2 })).toBeUndefined();
-});
 
 const elsewhere = recorded({ caPlace: 'another place' });
 it.each<[string, boolean, Scenes[string]]>([

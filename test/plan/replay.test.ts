@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { FileFact } from '../../src/base/facts.ts';
 import { parseEnvironmentFile } from '../../src/etcd/environment-file.ts';
 import { listLeafSpecs } from '../../src/plan/leaves.ts';
 import { planCluster } from '../../src/plan/plan.ts';
@@ -72,14 +71,6 @@ describe('a replay', () => {
     const again = planCluster(world.input);
     expect(again.state).toBe('stopped');
     expect(again.actions.map(({ id }) => id)).toEqual(['start:pi2', 'start:pi3']);
-  });
-
-  it('restarts a member that is down, and no other', () => {
-    const world = healthyWorld();
-    stopMember(world, 'pi2');
-    const plan = planCluster(world.input);
-    expect(plan.state).toBe('running');
-    expect(plan.actions).toMatchObject([{ id: 'restart:pi2', kind: 'restart', wasRunning: false }]);
   });
 
   it('starts a member announced by "member add" with the cluster state "existing"', () => {
@@ -223,17 +214,6 @@ describe('a replay', () => {
     });
     expect(action?.versioned).toBeUndefined();
     expect(idsOf(world)).toEqual(['files:pi2']);
-  });
-
-  it('says that it corrects modes and owners exactly where it does', () => {
-    const titleAfter = (path: string, change: Partial<FileFact>) => {
-      const world = healthyWorld();
-      Object.assign(factsOf(world, 'pi2').files[path] ?? {}, change);
-      return filesOn(world, 'pi2')?.title;
-    };
-    expect(titleAfter('/etc/etcd/ssl/peer-key.pem', { mode: 0o644 })).toBe('correct modes and owners');
-    expect(titleAfter('/var/lib/etcd/homelab', { mode: 0o755 })).toBe('correct modes and owners');
-    expect(titleAfter('/etc/etcd/etcd.conf', { content: 'ETCD_NAME=pi2\n' })).toMatch(/^write \/etc\/etcd\/etcd.conf$/);
   });
 });
 

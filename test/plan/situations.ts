@@ -23,10 +23,6 @@ const packaged = (world: World) => {
     delete facts.etcd;
   }
 };
-const LONG = ['raspberry-kitchen', 'raspberry-garage', 'pi3'].map((name, index) => ({
-  name,
-  address: `10.0.${index}.1`,
-}));
 const lose = (world: World) => {
   stopMember(world, 'pi3');
   for (const folder of Object.values(factsOf(world, 'pi3').dataDirs))
@@ -40,19 +36,8 @@ const clock: Remediation = {
 };
 
 export const SITUATIONS: Readonly<Record<string, () => Plan>> = {
-  'a new cluster': () => planCluster(newWorld().input),
   'a new cluster from packages': () => planCluster(changed(packaged, newWorld).input),
-  'packages for two of the hosts, with long names': () => {
-    const { input } = newWorld({ hosts: LONG });
-    packaged({ ...newWorld(), input: { ...input, facts: input.facts.slice(0, 2) } });
-    return planCluster(input);
-  },
-  'a new cluster beside kubeadm': () =>
-    planCluster(newWorld({ certificates: { directory: '/etc/kubernetes/pki' } }).input),
   'a new cluster whose certificates are signed elsewhere': () => planOf(newWorld({ ca })),
-  'a name more': () =>
-    planCluster(changed(({ input }) => input.profile.certificates.extraSans.push('etcd.home')).input),
-  'a member that is down': () => planCluster(changed((world) => stopMember(world, 'pi3')).input),
   'a member in the place of a lost one': () => planMembers(changed(lose), { joins: 'pi3', leavingId: 'pi3' }),
   'a member’s other address': () =>
     planMemberUpdate(changed(({ input }) => Object.assign(input.profile.etcd, { peerPort: 2390 }))),

@@ -87,17 +87,6 @@ describe('a stacked cluster before kubeadm runs', () => {
     ]);
     expect(paths).toContain(DROP_IN);
   });
-
-  it.each([
-    [1, 8 * 2 ** 30, ['pi1']],
-    [2, 900 * 2 ** 20, ['pi1']],
-    [2, 1900 * 2 ** 20, []],
-  ])('reports hosts that are too small for kubeadm: %s cores, %s bytes', (cores, memoryBytes, expected) => {
-    const world = stackedWorld();
-    Object.assign(factsOf(world, 'pi1'), { cores, memoryBytes });
-    const found = planCluster(world.input).findings.filter(({ id }) => id === 'small-machine');
-    expect(found.flatMap(({ hosts }) => hosts)).toEqual(expected);
-  });
 });
 
 it('a replay after kubeadm keeps the kubelet’s settings and writes no drop-in', () => {

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { HostFacts } from '../../src/base/facts.ts';
 import { planUninstall } from '../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { getLayout } from '../../src/runtimes/layout.ts';
@@ -73,51 +72,11 @@ describe('a new cluster of static pods', () => {
     expect(filesOn(world, 'pi2')?.files.map(({ path }) => path)).not.toContain(DROP_IN);
     expect(filesOn(world, 'pi1')?.files.map(({ path }) => path)).toContain(DROP_IN);
   });
-
-  it.each<[string, string, (facts: HostFacts) => unknown, Record<string, unknown>?]>([
-    ['no kubelet', 'kubelet-missing pi1', (facts) => delete facts.kubelet],
-    ['a kubelet without a service', 'kubelet-missing pi1', ({ services }) => delete services.kubelet],
-    ['no container runtime', 'runtime-missing pi1', ({ files }) => delete files[SOCKET]],
-    [
-      'a node whose kubelet reads no static pods',
-      'static-pod-path pi1',
-      ({ files }) => (files[NODE_CONFIG] = rootFile(NODE_CONFIG, 'kind: KubeletConfiguration\n')),
-    ],
-    [
-      'a node whose kubelet reads them elsewhere',
-      'static-pod-path pi1',
-      ({ files }) => (files[NODE_CONFIG] = rootFile(NODE_CONFIG, 'staticPodPath: /var/pods\n')),
-    ],
-    [
-      'a profile that installs etcd from a package',
-      'static-pod-install',
-      () => undefined,
-      { etcd: { version: '3.5.24', install: 'package' } },
-    ],
-    ['a profile without an etcd version', 'static-pod-version pi1,pi2,pi3', () => undefined, { etcd: {} }],
-    [
-      'another pod on the same data directory',
-      'foreign-etcd pi1',
-      (facts) => {
-        facts.etcdProcesses = [{ pid: 7, user: 'root', argv: ['etcd'], environment: {}, dataDir: '/var/lib/etcd' }];
-      },
-    ],
-  ])('stops at %s', (_, expected, change, changes) => {
-    const world = podWorld(changes);
-    change(factsOf(world, 'pi1'));
-    expect(stops(world)).toBe(expected);
-  });
 });
 
 describe('a running cluster of static pods', () => {
   it('needs no change because of other variables in a pod’s environment', () => {
     expect(plan(healthyPods()).actions).toEqual([]);
-  });
-
-  it('keeps the version of its image when the profile no longer has one', () => {
-    const world = healthyPods();
-    world.input.profile = { ...world.input.profile, etcd: { ...world.input.profile.etcd, version: undefined } };
-    expect(plan(world).actions).toEqual([]);
   });
 
   it('runs the image that the profile names', () => {

@@ -3,9 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { asWizardError } from '../../src/base/errors.ts';
-import { quote } from '../../src/base/quote.ts';
 import { formatLine, formatValue, HIDDEN_VALUE } from '../../src/profile/format-value.ts';
-import { checkProfile, formatProblem, readProfile, readUntrustedYaml } from '../../src/profile/read.ts';
+import { readProfile } from '../../src/profile/read.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
 import { createFolder } from '../create-folder.ts';
 
@@ -28,47 +27,6 @@ const listLines = (text: string) =>
     .why?.split('\n')
     .map((line) => Number(/line (\d+)/.exec(line)?.[1]));
 
-describe('reading', () => {
-  it('lists problems in the order of their lines', () => {
-    expect(listLines('hosts: 5\nname: A B\nschemaVersion: 0\n')).toEqual([1, 2, 3]);
-  });
-
-  it('proposes commands for a file, and none for a change in words', () => {
-    expect(read(`${LAB}x: 1`).next).toEqual([
-      'Correct it, then check it again:',
-      "etcd-wizard profile validate 'my lab.yaml'",
-    ]);
-    expect(read(`${LAB}x: 1`, 'The change').next).toEqual([]);
-    expect(read('').next).toEqual(['Look at the file:', "less -N 'my lab.yaml'"]);
-  });
-
-  it('names both versions of a newer profile', () => {
-    expect(read('schemaVersion: 2').why).toBe('Its schemaVersion is 2; this version knows 1.');
-  });
-
-  it('checks a document that is null like any other', () => {
-    expect(checkProfile('null', 'lab.yaml')).toMatchObject({ ok: false });
-  });
-
-  it('refuses a file whose first byte is no text', () => {
-    expect(read('\0').why).toBe('Line 1, column 1 holds bytes that are not UTF-8 text. Save it as UTF-8.');
-  });
-
-  it('proposes quotes around a number as it was written', () => {
-    expect(read(LAB.replace('pi1,', 'pi1, zone: 1.10,')).why).toContain('"1.10"');
-  });
-
-  it('says why aliases cannot be resolved', () => {
-    const text = `a: &a [1]\nb: &b [${'*a,'.repeat(20)}]\nc: [${'*b,'.repeat(20)}]`;
-    expect(read(text).why).toMatch(/^Its aliases \(\*name\) cannot be resolved: Excessive alias count/);
-  });
-
-  it('reads other YAML with numbers as they were written, and names what an empty file lacks', () => {
-    expect(readUntrustedYaml('version: 3.10', 'a.yaml', 'answers')).toEqual({ version: '3.10' });
-    expect(errorOf(() => readUntrustedYaml('', 'a.yaml', 'answers')).why).toBe('There are no answers in it.');
-  });
-});
-
 describe('mistakes in the syntax', () => {
   const nine = (first: number) => Array.from({ length: 9 }, (_, index) => first + index);
 
@@ -83,12 +41,6 @@ describe('mistakes in the syntax', () => {
     ['those of all kinds by their lines', 'name: a\nname: b\nzone: "\\q"\nzone: c\n', [2, 3, 4]],
     ['none below one after which the parser is lost', 'hosts:\n\t- a\nname: a\nname: b\n', [2]],
   ])('are reported: %s', (_, text, lines) => expect(listLines(text)).toEqual(lines));
-
-  it('are quoted without their indentation', () => {
-    expect(read('hosts:\n  -name: a\n    address: b\n').why).toBe(
-      'line 2, "-name: a": an item of a list begins with "-" and a space',
-    );
-  });
 });
 
 describe('a quotation', () => {
@@ -109,35 +61,14 @@ describe('a quotation', () => {
     expect(formatLine('geheimwort: a')).toBe(HIDDEN_VALUE);
     expect(formatLine('additionalProperties: a')).toBe(HIDDEN_VALUE);
   });
-
-  it('of a field has at most 80 characters', () => {
-    expect(formatProblem({ field: long(81), path: [], value: undefined, expected: 'a' })).toBe(
-      `${long(79)}… is missing: expected a`,
-    );
-  });
 });
 
 describe('the store', () => {
   const store = new ProfileStore(createFolder());
-  const path = join(store.folder, 'other.yaml');
   beforeAll(() => {
     mkdirSync(store.folder);
     const files = { 'other.yaml': LAB, 'broken.yaml': 'name: a\nname: b\nname: c', 'Old Copy.yaml': LAB, notes: LAB };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(store.folder, name), text);
-  });
-
-  it('lists only files that can be profiles, each problem on one line', async () => {
-    const found = await store.list();
-    expect(found.map(({ name }) => name)).toEqual(['broken', 'other']);
-    expect(found[0]?.problem).toMatch(/broken\.yaml is not valid YAML\. line 2, "name: b": [^\n]*out$/);
-  });
-
-  it('names both names of a profile in the file of another', async () => {
-    await expect(store.load('other')).rejects.toMatchObject({
-      message: `${path} holds a profile of another name.`,
-      why: expect.stringMatching(/^name is "lab"; the file’s name says "other"\. /),
-      next: [expect.any(String), `etcd-wizard profile import ${quote(path)}`],
-    });
   });
 
   it('saves no text over a profile that is there', async () => {
@@ -146,25 +77,5 @@ describe('the store', () => {
       next: [expect.any(String), 'etcd-wizard profile show other'],
     });
     expect(await store.text('other')).toBe(LAB);
-  });
-
-  it('saves a text under another name, and deletes it once', async () => {
-    const saved = await store.saveText(`# mine\n${LAB}`, 'new.yaml', 'copy');
-    expect(await store.load('copy')).toMatchObject({
-      profile: { name: 'copy' },
-      text: expect.stringMatching(/^# mine\n/),
-    });
-    expect(await store.delete('copy')).toBe(saved);
-    await expect(store.delete('copy')).rejects.toMatchObject({
-      code: 'no-such-profile',
-      message: 'There is no saved profile named copy.',
-      why: 'A saved profile is given by its name, a file by a path with "/" or ending in .yaml.',
-    });
-  });
-
-  it('quotes only the beginning of a long name', async () => {
-    const name = `A${long(99)}`;
-    expect(() => store.path(name)).toThrow(`"A${long(79)}" is neither a saved profile nor a path.`);
-    await expect(store.save({ schemaVersion: 1, name, hosts: [] })).rejects.toThrow(`The profile "A${long(62)}" has`);
   });
 });

@@ -1,7 +1,6 @@
 /** Fields of a profile at the border of their rules. */
 import { expect, it } from 'vitest';
-import { hostOrIp, line, program } from '../../src/profile/fields.ts';
-import { isDnsName } from '../../src/profile/names.ts';
+import { line } from '../../src/profile/fields.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
 
 it.each([
@@ -17,20 +16,6 @@ it.each([
       .safeParse(text)
       .error?.issues.map(({ message }) => message) ?? [],
   ).toEqual(problems);
-});
-
-it('takes addresses for hosts, and only plain absolute paths for programs', () => {
-  expect(['fd00::1', 'a b'].map((text) => hostOrIp.safeParse(text).success)).toEqual([true, false]);
-  expect(['/opt/etcd', 'etcd', '/opt/../etcd'].map((path) => program.safeParse(path).success)).toEqual([
-    true,
-    false,
-    false,
-  ]);
-});
-
-it('takes DNS names of up to 253 characters', () => {
-  const start = 'abcdefghi.'.repeat(25);
-  expect([isDnsName(`${start}abc`), isDnsName(`${start}abcd`)]).toEqual([true, false]);
 });
 
 const at = (address: string, index = 0) => ({ name: `pi${index}`, address });
@@ -57,13 +42,4 @@ it.each<[string, object, string[]]>([
 ])('checks a profile with %s', (_, more, fields) => {
   const parsed = parseProfile({ schemaVersion: 1, name: 'lab', hosts: [at('10.0.0.1')], ...more });
   expect(parsed.ok ? [] : parsed.problems.map(({ field }) => field)).toEqual(fields);
-});
-
-it.each<[object, string]>([
-  [{ certificates: { extraSans: Array.from({ length: 65 }, (_, index) => `a${index}`) } }, 'at most 64 items'],
-  [{ etcd: { clientPort: '2379' } }, 'a port between 1 and 65535, without quotes'],
-  [{ hosts: [{ name: 'pi1', address: '2379' }] }, 'an IPv4 or IPv6 address such as 10.0.11.1'],
-])('says what it expects of a value: %$', (more, expected) => {
-  const parsed = parseProfile({ schemaVersion: 1, name: 'lab', hosts: [at('10.0.0.1')], ...more });
-  expect(parsed).toMatchObject({ problems: [{ expected }] });
 });

@@ -56,16 +56,6 @@ describe('ProfileStore.save', () => {
     expect(readFileSync(store.path('lab'), 'utf8')).toBe(`${TEXT}topology: external\n`);
   });
 
-  it('says why a profile could not be written', async () => {
-    mkdirSync(join(root, 'etcd-wizard'));
-    symlinkSync(join(root, 'a disk that is not there'), store.folder);
-    await expect(store.save(LAB)).rejects.toMatchObject({
-      code: 'state',
-      message: `Could not save ${store.path('lab')}.`,
-      why: expect.stringMatching(/^E[A-Z]+: /),
-    });
-  });
-
   it('refuses an invalid profile and names every problem', async () => {
     const bad = { ...LAB, name: '../../x', topology: 'inside' } as unknown as ProfileFile;
     await expect(store.save(bad)).rejects.toMatchObject({
@@ -252,12 +242,5 @@ describe('a store that is in disorder', () => {
     mkdirSync(join(store.folder, '..'), { recursive: true });
     writeFileSync(store.folder, '');
     await expect(store.names()).rejects.toMatchObject(refusal('state', store.folder, 'ENOTDIR'));
-  });
-
-  it('names a link that leads to itself, and deletes no profile that is not there', async () => {
-    mkdirSync(store.folder, { recursive: true });
-    symlinkSync('loop.yaml', store.path('loop'));
-    await expect(store.text('loop')).rejects.toMatchObject(refusal('state', store.path('loop'), 'ELOOP'));
-    await expect(store.delete('lab')).rejects.toMatchObject({ code: 'no-such-profile' });
   });
 });

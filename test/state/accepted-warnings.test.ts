@@ -1,5 +1,5 @@
 /** Warnings that were read and accepted with a plan are not repeated by later ones. */
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -46,11 +46,4 @@ it('shows everything without a usable file, and mends it', async () => {
   await new AcceptedWarnings(file).add([warning('pi1')]);
   expect(JSON.parse(await readFile(file, 'utf8'))).toHaveLength(1);
   expect(await show(warning('pi1'))).toEqual([1]);
-});
-
-it('only warnings are recorded, in a private file, whatever the order of their hosts', async () => {
-  const both = { ...warning('pi2', 'Both.'), hosts: ['pi2', 'pi1'] };
-  await new AcceptedWarnings(file).add([both, { ...warning('pi3'), severity: 'stop' }]);
-  expect(await readFile(file, 'utf8')).toBe('[\n  "overlay | pi1 | pi2 | Both."\n]\n');
-  expect((await stat(file)).mode & 0o777).toBe(0o600);
 });

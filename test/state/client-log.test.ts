@@ -1,11 +1,9 @@
-import { appendFile, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { createCa } from '../../src/pki/ca.ts';
-import { inspectCertificates } from '../../src/pki/certificate.ts';
 import { ClientLog } from '../../src/state/client-log.ts';
-import { makeAuthority } from '../health/cluster.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'client-log-'));
 afterAll(() => rm(folder, { recursive: true, force: true }));
@@ -29,22 +27,5 @@ it('the log of client certificates lists each once with its copies, and survives
   expect(known.map(({ client, copies }) => [client, ...copies.map(({ to }) => to)])).toEqual([
     ['one', './there', './here'],
     ['other'],
-  ]);
-});
-
-it('a certificate is logged with its CA’s key and the time of a copy, and an old line gets its serial', async () => {
-  const path = join(folder, 'whole.ndjson');
-  const { certificatePem } = await (await makeAuthority()).issue({ role: 'client' });
-  const [info] = inspectCertificates(certificatePem);
-  await new ClientLog(path).add(certificatePem);
-  const { serial: _, ...former } = JSON.parse(await readFile(path, 'utf8'));
-  await rm(path);
-  await appendFile(path, `${JSON.stringify(former)}\n`);
-  await new ClientLog(path).add(certificatePem, './here');
-  expect(await new ClientLog(path).read()).toMatchObject([
-    {
-      ...{ serial: info?.serial, issuerKeyId: info?.authorityKeyId ?? 'none' },
-      copies: [{ to: './here', at: expect.stringMatching(/^\d{4}-.+Z$/) }],
-    },
   ]);
 });

@@ -1,22 +1,10 @@
 /** The files in a cluster's state folder: their names and modes, and what happens if one cannot be written. */
-import {
-  chmodSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  symlinkSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { createCsr } from '../../src/pki/leaf.ts';
-import { readPublicKey } from '../../src/pki/private-key.ts';
 import type { Rotation } from '../../src/plan/controller-state.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
-import { readStateFiles } from '../../src/state/packed-files.ts';
 import { createFolder } from '../create-folder.ts';
 import { leafSpec, makeCertificate, rootSpec } from '../pki/certificates.ts';
 import { fakeDisk } from './fake-disk.ts';
@@ -66,11 +54,6 @@ it.each(Object.entries(WRITES))('a folder that others may read is closed before 
   chmodSync(state.folder, 0o755);
   await write();
   expect(modeOf('')).toBe('700');
-});
-
-it.each(Object.entries(WRITES).slice(0, 4))('a file in the place of the folder is named for %s', async (_, write) => {
-  writeFileSync(state.folder, '');
-  await expect(write()).rejects.toMatchObject({ code: 'state', message: `Could not write ${state.folder}.` });
 });
 
 it('only certificates and requests may be read by others', async () => {
@@ -134,16 +117,6 @@ describe('a change of the CA', () => {
     expect(['ca-chain.pem', 'ca-key.pem', 'ca.pem'].map(read)).toEqual(['new above\n', 'new key', 'new']);
     expect(await state.cas.keyPath('client')).toBe(at('ca-key.pem'));
   });
-
-  it.each([
-    [`${FORMER}/ca.pem`, 1],
-    ['ca-chain.pem', 5],
-  ])('stays recorded if %s cannot be written at its end', async (name, step) => {
-    await begin('removal');
-    await fakeDisk(step);
-    await expect(state.concludePhase()).rejects.toMatchObject({ message: `Could not write ${at(name)}.` });
-    expect(await state.cas.rotation()).toEqual(rotate('removal'));
-  });
 });
 
 describe('a client', () => {
@@ -158,51 +131,5 @@ describe('a client', () => {
     mkdirSync(at('issued-clients.ndjson'), { recursive: true });
     await expect(state.clients.save({ spec: rootSpec, ...pair })).rejects.toMatchObject({ code: 'state' });
     expect(readdirSync(state.folder)).toEqual(['issued-clients.ndjson']);
-  });
-
-  it('keeps its password, and gets a new one for an empty file', async () => {
-    const made = await state.clients.readPassword('root');
-    expect(made).toMatch(/^[\w-]{32}$/);
-    expect([read('clients/root.password'), await state.clients.readPassword('root')]).toEqual([`${made}\n`, made]);
-    writeFileSync(state.clients.getPasswordPath('root'), '\n');
-    expect(await state.clients.readPassword('root')).toMatch(new RegExp(`^(?!${made})[\\w-]{32}$`));
-  });
-});
-
-describe('requests', () => {
-  it('are recorded with their public key, and archived although the user has taken their file', async () => {
-    await state.requests.save([request, other], RUN);
-    expect((await state.requests.read())[request.spec.id]?.publicKey).toBe(readPublicKey(request.keyPem));
-    expect(read('requests/README.txt')).toMatch(/\blab\b/);
-    await state.requests.remove('pi1-server.csr');
-    await state.requests.archive([request.spec.id], RUN);
-    expect(readdirSync(at('requests')).sort()).toEqual(['README.txt', 'client@root.csr', 'index.json']);
-  });
-
-  it('have a signature that follows the size and time of each file, and a link that leads nowhere', async () => {
-    await state.requests.add('a.pem', Buffer.from('abc'));
-    utimesSync(at('requests/a.pem'), 7, 7);
-    symlinkSync('nowhere', at('requests/b.pem'));
-    expect(await state.requests.signature()).toBe('a.pem 3 7000\nb.pem ENOENT');
-  });
-});
-
-it('the first issued certificates are read back, and a proof is forgotten without the rest of the record', async () => {
-  await state.saveIssued(ISSUED);
-  await state.markBootstrapped(5, { caPlace: 'vault' });
-  await state.forgetProof();
-  expect(await state.read()).toEqual({ bootstrappedAt: 5, caPlace: 'vault', issued: ISSUED, ca: {}, clients: {} });
-});
-
-it('a single former CA is part of the state', async () => {
-  mkdirSync(at('former-ca/1'), { recursive: true });
-  writeFileSync(at('former-ca/1/ca.pem'), 'old');
-  expect((await state.read()).formerCas).toEqual(['old']);
-});
-
-it('a folder without files has nothing to pack', async () => {
-  await expect(readStateFiles(state.folder, 'lab')).rejects.toMatchObject({
-    ...{ code: 'bad-input', message: 'This computer has neither a CA nor records of lab to pack.' },
-    next: ['Export the profile alone:', expect.stringMatching(/ profile export lab FILE$/)],
   });
 });

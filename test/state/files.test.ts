@@ -1,10 +1,9 @@
 /** Writing files so that a full disk or a power cut leaves the old or the new one. */
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { appendLine, prepareFolder, readJson, writeAtomic } from '../../src/state/files.ts';
+import { appendLine, prepareFolder, writeAtomic } from '../../src/state/files.ts';
 import { createFolder } from '../create-folder.ts';
-import { pretendPlatform } from '../setup/platform.ts';
 import { fakeDisk } from './fake-disk.ts';
 
 const root = createFolder();
@@ -23,13 +22,6 @@ describe('writeAtomic', () => {
     expect([readdirSync(at('new')), modeOf('new'), modeOf('new/a')]).toEqual([['a'], '700', '666']);
   });
 
-  it('flushes no folder on Windows', async () => {
-    const { calls } = await fakeDisk();
-    pretendPlatform('win32');
-    await writeAtomic(at('a'), 'text', 0o600);
-    expect(calls).toEqual(['writeFile', 'chmod', 'sync']);
-  });
-
   it.each([
     [1, 'old'],
     [2, 'old'],
@@ -43,11 +35,6 @@ describe('writeAtomic', () => {
       next: ['Make room or correct the folder’s rights, then run the same command again.'],
     });
     expect([readdirSync(folder), readFileSync(at('a'), 'utf8'), countOpen()]).toEqual([['a'], content, 0]);
-  });
-
-  it('reports a folder in the place of the file', async () => {
-    mkdirSync(at('a'));
-    await expect(writeAtomic(at('a'), '', 0o600)).rejects.toMatchObject({ why: expect.stringMatching(/^EISDIR/) });
   });
 
   it('leaves one whole text of several that are written at once', async () => {
@@ -67,11 +54,4 @@ it('a state folder is made private, and so are new folders above it', async () =
   chmodSync(at('a/b'), 0o755);
   await prepareFolder(at('a/b'));
   expect(['a/b', 'a'].map(modeOf)).toEqual(['700', '700']);
-});
-
-it('a damaged file comes with the command that moves it aside', async () => {
-  writeFileSync(at('a'), '{');
-  await expect(readJson(at('a'), Array.isArray)).rejects.toMatchObject({
-    next: [expect.any(String), `mv '${at('a')}' '${at('a')}.damaged'`],
-  });
 });

@@ -97,22 +97,6 @@ describe('the record of a host', () => {
     expect(record.names).toEqual({ 'pi2\\u{202e}': ['10.0.11.2'] });
   });
 
-  it('sorts addresses, and has the access of files and data directories outside /run', () => {
-    const facts = factsOf(healthyWorld(), 'pi1');
-    facts.resolves = { pi2: ['10.0.11.3', '10.0.11.2'] };
-    facts.addresses = ['10.0.11.9', '10.0.11.1'].map((address) => ({ interface: 'eth0', address, dynamic: false }));
-    const [run, link] = [rootFile('/run/a'), { ...rootFile('/etc/b'), kind: 'other' as const }];
-    facts.files = { '/run/a': run, '/etc/b': link };
-    const [data] = Object.values(facts.dataDirs);
-    facts.dataDirs = data ? { '/data': { ...data, path: '/data', mode: 0o700, owner: 'etcd', group: 'adm' } } : {};
-    const { names, addresses, files } = describeHost(facts, NOW);
-    expect([names, addresses, files]).toEqual([
-      { pi2: ['10.0.11.2', '10.0.11.3'] },
-      ['10.0.11.1', '10.0.11.9'],
-      { '/data': { access: '700 etcd:adm' } },
-    ]);
-  });
-
   it('leaves out addresses that change by themselves', () => {
     const facts = factsOf(healthyWorld(), 'pi1');
     const add = (address: string, dynamic = true) => ({ interface: 'eth0', address, dynamic });

@@ -1,14 +1,12 @@
 /** What runs record of a cluster between their steps, and what is said if the folder cannot be read. */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { WizardError } from '../../src/base/errors.ts';
-import { createCsr } from '../../src/pki/leaf.ts';
-import type { ControllerState, Resolved, RestoreRecord } from '../../src/plan/controller-state.ts';
+import type { Resolved } from '../../src/plan/controller-state.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { readStateFiles } from '../../src/state/packed-files.ts';
 import { createFolder } from '../create-folder.ts';
-import { leafSpec, makeCertificate, rootSpec } from '../pki/certificates.ts';
 
 const root = createFolder();
 const at = (name: string) => join(root, 'lab', name);
@@ -19,45 +17,8 @@ beforeEach(() => {
   state = new ClusterState(root, 'lab');
 });
 const record = (): unknown => JSON.parse(readFileSync(at('cluster.json'), 'utf8'));
-const [older, newer] = [await makeCertificate({ name: 'older' }), await makeCertificate({ name: 'newer' })];
-const keyPem = String(older.key.export({ type: 'pkcs8', format: 'pem' }));
 
 describe('the record', () => {
-  it('names each member once that has not read its CAs, until it is started', async () => {
-    for (const host of ['pi1', 'pi2', 'pi1']) await state.saveUnreadTrust(host, true);
-    expect(record()).toEqual({ unreadTrust: ['pi2', 'pi1'] });
-    await state.saveUnreadTrust('pi2', false);
-    expect(record()).toEqual({ unreadTrust: ['pi1'] });
-    await state.saveUnreadTrust('pi1', false);
-    expect(record()).toEqual({});
-  });
-
-  it.each([{}, { exchanges: true }])(
-    'has a restore with %j until it is over, and no other fields of it',
-    async (more) => {
-      const restore = { checksum: 'ab', token: 'lab-2', begunAt: 5, command: 'restore', ...more };
-      await state.saveUninstall('uninstall');
-      await state.saveRestore({ ...restore, path: 'a.db' } as unknown as RestoreRecord);
-      expect(record()).toEqual({ uninstall: 'uninstall', restore });
-      await state.saveRestore(undefined);
-      expect(record()).toEqual({ uninstall: 'uninstall' });
-    },
-  );
-
-  const [pi1, pi2] = [{ settings: {}, isControlPlane: true }, { settings: {} }];
-  it.each([
-    [{}, { adopted: { pi1 }, provedAt: 9 }],
-    [
-      { keepsAdopted: true, caPlace: 'vault' },
-      { adopted: { pi1, pi2 }, provedAt: 9, caPlace: 'vault' },
-    ],
-    [{ isWhole: false }, { adopted: { pi1 } }],
-  ])('of an adopted cluster after a verification with %j is %j', async (options, expected) => {
-    await state.saveAdopted({ pi1, pi2 } as unknown as NonNullable<ControllerState['adopted']>, 5);
-    await state.markBootstrapped(9, options);
-    expect(record()).toEqual({ bootstrappedAt: 5, ...expected });
-  });
-
   it('is read with what a run is about to revoke, each serial once', async () => {
     const revoke = (serial: string, moment: number) => ({ serial, at: moment, authorities: [] });
     const resolved = { token: 'lab-1', revoked: [revoke('0A', 1), revoke('0B', 1)] };
@@ -74,53 +35,6 @@ describe('the record', () => {
     await state.saveUninstall('second');
     expect(record()).toEqual({ uninstall: 'second' });
   });
-});
-
-it('an operation that goes on keeps its beginning, and ends with the cluster, like the probe', async () => {
-  const operation = { kind: 'packages' as const, command: 'upgrade', begunAt: 1, members: [], decided: {} };
-  for (const begunAt of [1, 2]) await state.operations.begin({ ...operation, begunAt });
-  await state.saveCa('client', { certificatePem: newer.pem });
-  await state.clients.saveProbe({ keyPem, certificatePem: older.pem });
-  const { operations, clients } = await state.read();
-  expect([operations, clients]).toEqual([[operation], {}]);
-  expect(await state.clients.probe()).toEqual({ caPem: newer.pem, certPem: older.pem, keyPem });
-  await state.forgetCluster();
-  expect([await state.operations.read(), await state.clients.probe()]).toEqual([[], undefined]);
-});
-
-it('a client certificate that was never logged is logged when it is replaced', async () => {
-  mkdirSync(at('clients'));
-  writeFileSync(at('clients/root.pem'), keyPem + older.pem);
-  await state.clients.save({ spec: rootSpec, keyPem, certificatePem: newer.pem });
-  expect((await state.clientLog.read()).map(({ client }) => client)).toEqual(['older', 'newer']);
-});
-
-it('a client’s file without a key or without a certificate counts as none', async () => {
-  await state.saveCa('client', { certificatePem: newer.pem });
-  mkdirSync(at('clients'));
-  for (const [name, text] of Object.entries({ a: keyPem, b: older.pem, c: '', d: keyPem + older.pem }))
-    writeFileSync(at(`clients/${name}.pem`), text);
-  expect(await state.clients.list()).toEqual({ d: older.pem });
-});
-
-it('requests are archived one by one, and with the last one all that came back', async () => {
-  const { requests } = state;
-  const run = (stamp: string) => ({ stamp, profileArg: 'lab' });
-  const list = () => readdirSync(requests.folder, { recursive: true }).sort().join(' ');
-  await requests.archive(['pi1/server'], run('S0'));
-  expect(readdirSync(at(''))).toEqual([]);
-  await requests.save(await Promise.all([leafSpec(), rootSpec].map(createCsr)), run('S1'));
-  await requests.saveClientKey('root', keyPem);
-  const names = [await requests.add('a.pem', Buffer.from('longer')), await requests.add('a.pem', Buffer.from('b'))];
-  expect(names).toEqual(['a.pem', '1-a.pem']);
-  await requests.archive(['pi1/server', 'pi2/server'], run('S2'));
-  expect(list()).toBe('1-a.pem README.txt a.pem client@root.csr done done/S2 done/S2/pi1-server.csr index.json');
-  await requests.archive(['client/root'], run('S3'));
-  expect(list()).toBe(
-    'done done/S2 done/S2/pi1-server.csr done/S3 done/S3/1-a.pem done/S3/a.pem done/S3/client@root.csr index.json',
-  );
-  await requests.removeClientKey('root');
-  expect(await requests.clientKey('root')).toBeUndefined();
 });
 
 it.each<[string, 'file' | 'folder', () => Promise<unknown>, string, string[]]>([

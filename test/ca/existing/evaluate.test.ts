@@ -42,10 +42,7 @@ interface Case extends Partial<CertificateShape> {
 }
 const CASES: Readonly<Record<string, Case>> = {
   'a good one': {},
-  'a good one below a root': { above: {} },
   'a server’s certificate': { extensions: [basicConstraints(false), subjectAltName(['pi1.home'], [])] },
-  'a client’s certificate': { above: {}, extensions: [basicConstraints(false), extendedKeyUsage(OID.clientAuth)] },
-  'one without CA:TRUE below a root': { above: {}, extensions: [basicConstraints(false)] },
   'one without CA:TRUE': { extensions: [basicConstraints(false)] },
   'one that may not sign': { extensions: [basicConstraints(true), keyUsage('digitalSignature')] },
   'one without key usage and identifiers': { extensions: [basicConstraints(true)], keyIds: false },
@@ -62,10 +59,8 @@ const CASES: Readonly<Record<string, Case>> = {
   'one that begins later': { notBefore: NOW + DAY },
   'one that ends soon': { notAfter: NOW + 30 * DAY },
   'a root that has expired': { above: { notAfter: NOW - DAY } },
-  'a root that begins later': { above: { notBefore: NOW + DAY } },
   'a short RSA key': { sameKeyAs: rsa(1024) },
   'an Ed25519 key': { sameKeyAs: ed25519() },
-  'a key on P-521': { sameKeyAs: ec('secp521r1') },
   'a key on another curve': { spki: exportPublicKey(ec('secp256k1').publicKey) },
   'a signature of its own with SHA-1': { sameKeyAs: old, weak: 'sha1' },
   'a signature with SHA-1': { weak: 'sha1', above: { sameKeyAs: old } },

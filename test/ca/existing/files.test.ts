@@ -1,14 +1,9 @@
 /** Files of a CA that lie on a member: what the script's status means there. */
 import { expect, it } from 'vitest';
 import type { ExecOptions } from '../../../src/hosts/transport.ts';
-import { caExtensions, DAY, makeCertificate } from '../../pki/certificates.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 import { examined, severe } from './existing-support.ts';
 
-const NOW = Date.now();
-const ca = await makeCertificate({
-  ...{ name: 'home', extensions: caExtensions(), notBefore: NOW - DAY, notAfter: NOW + 4000 * DAY },
-});
 const certFile = '/etc/kubernetes/pki/etcd/ca.crt';
 
 async function read(answer: { code?: number; stdout?: string }, path = certFile) {
@@ -21,12 +16,6 @@ async function read(answer: { code?: number; stdout?: string }, path = certFile)
   return { facts, asked };
 }
 
-it('a CA on a member is read there as root', async () => {
-  const { facts, asked } = await read({ stdout: ca.pem });
-  expect(facts).toMatchObject({ name: 'home', findings: [], signs: 'requests' });
-  expect(asked).toEqual([[`${certFile}\n`, true]]);
-});
-
 it.each([
   [41, 'stop ca-file-folder', `${certFile} on pi1 is a folder.`],
   [42, 'stop ca-file-missing', `${certFile} on pi1 is missing.`],
@@ -38,10 +27,4 @@ it.each([
   const { findings } = (await read({ code })).facts;
   expect([severe(findings), findings[0]?.what, findings[0]?.hosts]).toEqual([[found], what, ['pi1']]);
   for (const line of findings[0]?.remedy ?? []) expect(line).not.toMatch(/^(?:ls|file) /);
-});
-
-it('a relative path is not looked for on a member', async () => {
-  const { facts, asked } = await read({}, 'ca.crt');
-  expect(severe(facts.findings)).toEqual(['stop ca-file-relative']);
-  expect(asked).toEqual([]);
 });

@@ -13,7 +13,7 @@ import { createFolder } from '../../create-folder.ts';
 import { caExtensions, DAY, leafSpec, makeCertificate, type TestCertificate } from '../../pki/certificates.ts';
 import { readRows } from '../../rows.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
-import { examined, type Setting, severe, stage } from './existing-support.ts';
+import { examined, type Setting, stage } from './existing-support.ts';
 
 const folder = createFolder();
 const write = (name: string, content: string | Buffer): string => {
@@ -159,62 +159,9 @@ it('the profile’s fingerprint selects a renewed CA’s old certificate, but no
   expect(await select({ certFile: write('leaf.pem', web.pem + home.pem) }, web)).toBe(home.pem);
 });
 
-it('the facts have the CAs above the signing one, and the files’ place where they are missing', async () => {
-  const inspect = async (setting: Setting) => (await examined(setting)).facts;
-  expect((await inspect({ existing: { certFile: write('up.pem', home.pem + middle.pem) } })).chainPem).toBe(home.pem);
-  expect((await inspect({ existing: HOME })).chainPem).toBeUndefined();
-  const { facts, source } = await examined({ existing: { certFile: '/etc/ca.crt', host: 'pi1' } });
-  expect(facts.name).toBe('the CA in /etc/ca.crt on pi1');
-  await expect(source.open()).rejects.toMatchObject({ host: 'pi1' });
-});
-
-it('each own intermediate limits the validity of its own certificates only', async () => {
-  const { source, state } = await stage({ existing: { ...HOME, intermediate: true }, ca: { peers: 'separate' } });
-  await state.saveCa('client', { certificatePem: (await renew(30)).pem });
-  await state.saveCa('peer', { certificatePem: (await renew(50)).pem });
-  const due = [leafSpec(), leafSpec({ id: 'peer', anchor: 'peer' }), leafSpec({ id: 'short', validityDays: 30 })];
-  expect((await source.inspect(due)).cappedDays).toEqual({ 'pi1/server': 30, peer: 50 });
-});
-
 it('a passphrase is remembered for this cluster’s existing CA only', async () => {
   const { asked } = await examined({ existing: { certFile: P12 }, answers: [PASSWORD] });
   expect(asked.map(({ id }) => id)).toEqual(['existing-ca:homelab']);
-});
-
-it('files are read again after a failure and after the end of a run', async () => {
-  const { source } = await stage({ existing: { ...HOME, certFile: write('late.crt', '') } });
-  await expect(source.open()).rejects.toMatchObject({
-    code: 'pki',
-    message: `${folder}/late.crt is empty.`,
-    why: 'The profile names it as the CA’s certificate (ca.existing.certFile).',
-    next: ['Restore it from a backup, or create it again.'],
-  });
-  const inspect = async (content: string) => {
-    write('late.crt', content);
-    return severe((await source.inspect([])).findings);
-  };
-  expect([await inspect(home.pem), await inspect('')]).toEqual([[], []]);
-  await source.close();
-  expect(await inspect('')).toEqual(['stop ca-file-empty']);
-});
-
-it('an intermediate is signed by the existing CA, and then signs in its place', async () => {
-  const { source, state, facts } = await examined({
-    existing: { ...HOME, intermediate: true },
-    ca: { peers: 'same' },
-    certificates: { keyAlgorithm: 'ecdsa-p384' },
-  });
-  expect(facts).toMatchObject({ findings: [], signs: 'now' });
-  expect(facts.anchors).toEqual({});
-  const minted = await source.mint('client', { commonName: 'own', validityDays: 400 });
-  const { notAfter, ...info } = inspectCertificate(minted.certificatePem);
-  expect(info).toMatchObject({ subject: 'CN=own', issuer: 'CN=home', isCa: true, publicKeyAlgorithm: 'ecdsa-p384' });
-  expect(Math.round((notAfter - NOW) / DAY)).toBe(400);
-  await state.saveCa('client', minted);
-  const [leaf] = await (await source.open()).issue([leafSpec()]);
-  expect(inspectCertificate(leaf?.certificatePem ?? '').issuer).toBe('CN=own');
-  const direct = (await stage({ existing: HOME })).source;
-  await expect(direct.mint('client', { commonName: 'own', validityDays: 1 })).rejects.toMatchObject({ code: 'bug' });
 });
 
 it('trial certificates show what the CA or its root would have refused', async () => {

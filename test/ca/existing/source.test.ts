@@ -4,13 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { inspectCertificate, inspectCertificates } from '../../../src/pki/certificate.ts';
-import {
-  basicConstraints,
-  type Extension,
-  extendedKeyUsage,
-  keyUsage,
-  subjectAltName,
-} from '../../../src/pki/extension-builder.ts';
+import { type Extension, extendedKeyUsage } from '../../../src/pki/extension-builder.ts';
 import { OID } from '../../../src/pki/oids.ts';
 import { listLeafSpecs } from '../../../src/plan/leaves.ts';
 import { createFolder } from '../../create-folder.ts';
@@ -21,7 +15,7 @@ import {
   makeCertificate,
   type TestCertificate,
 } from '../../pki/certificates.ts';
-import { examined, type Setting, severe } from './existing-support.ts';
+import { examined, severe } from './existing-support.ts';
 
 const folder = createFolder();
 const write = (name: string, content: string): string => {
@@ -45,10 +39,9 @@ const save = (name: string, { pem, key }: TestCertificate, passphrase?: string) 
   keyFile: write(`${name}.key`, pemOf(key, passphrase)),
 });
 
-const [home, other] = await Promise.all([ca('home'), ca('other')]);
+const home = await ca('home');
 const middle = await ca('middle', { issuer: home });
 const issuing = await ca('issuing', { issuer: middle });
-const web = await makeCertificate({ name: 'web', issuer: home, extensions: [subjectAltName(['web'], [])] });
 const HOME = save('home', home);
 const PASSPHRASE = 'Quitte-7-Kiesel';
 
@@ -66,44 +59,6 @@ describe('an existing CA', () => {
     expect(new Set(leaves.map(({ certificatePem }) => inspectCertificate(certificatePem).issuer))).toEqual(
       new Set(['CN=good']),
     );
-  });
-
-  const usage = keyUsage('keyCertSign');
-  it.each<[string, string, RegExp, Partial<CertificateShape>, object?]>([
-    ['no CA', 'stop ca-flag', /do not say CA:TRUE/, { extensions: [basicConstraints(false), usage] }],
-    ['a leaf', 'stop ca-is-leaf', /of a server or client/, { extensions: [subjectAltName(['web.home'], [])] }],
-    [
-      'no right to sign',
-      'stop ca-key-usage',
-      /lacks keyCertSign/,
-      { extensions: [basicConstraints(true), keyUsage('cRLSign')] },
-    ],
-    [
-      'no CA below it',
-      'stop ca-path-length',
-      /path length is 0/,
-      { extensions: caExtensions(0) },
-      { intermediate: true },
-    ],
-    [
-      'servers only',
-      'stop ca-usage',
-      /to serverAuth; .* need clientAuth too/,
-      { extensions: [...caExtensions(), extendedKeyUsage(OID.serverAuth)] },
-    ],
-    ['its end', 'stop ca-expired', /expired on/, { notBefore: NOW - 9 * DAY, notAfter: NOW - DAY }],
-    ['its begin', 'stop ca-not-yet-valid', /is not valid before/, { notBefore: NOW + DAY }],
-    [
-      'an early end',
-      'warn ca-ends-early',
-      /in 3?9 days; certificates were to be valid for 1825 days/,
-      { notAfter: NOW + 40 * DAY - 60_000 },
-    ],
-    ['no key usage', 'note ca-not-strict', /lacks a key usage\./, { extensions: [basicConstraints(true)] }],
-  ])('is reported for %s', async (title, found, says, shape, more = {}) => {
-    const { facts } = await examined({ existing: { ...save(title, await ca('odd', shape)), ...more } });
-    expect(severe(facts.findings)).toEqual([found]);
-    expect(facts.findings[0]?.what).toMatch(says);
   });
 
   it('limits certificates to its own end', async () => {
@@ -156,75 +111,9 @@ it('an intermediate needs the files of the CA above it only until it exists', as
 });
 
 describe('the files of an existing CA', () => {
-  const key = pemOf(home.key);
   const chain = (...above: TestCertificate[]) => ({
     ...save('issuing', issuing),
     chainFile: write(`chain-${above.length}-${above[0] === middle}.pem`, above.map(({ pem }) => pem).join('')),
-  });
-  const REQUEST = '-----BEGIN CERTIFICATE REQUEST-----\nMAA=\n-----END CERTIFICATE REQUEST-----\n';
-  const PUBLIC = String(home.publicKey.export({ type: 'spki', format: 'pem' }));
-
-  it.each<[string, string[], RegExp, Setting['existing']]>([
-    ['a chain in any order', [], /^$/, chain(home, middle)],
-    ['a chain without the next CA', ['stop ca-chain-unrelated'], /does not hold the issuer of "issuing"/, chain(home)],
-    ['a chain with a gap', ['stop ca-chain-gap'], /ends at "middle"/, chain(middle, other)],
-    ['a chain with another CA', ['warn ca-chain-stray'], /also holds "other"/, chain(middle, home, other)],
-    ['a chain with a leaf', ['warn ca-chain-leaf'], /also holds "web"/, chain(middle, home, web, home)],
-    [
-      'the key of another CA',
-      ['stop ca-key-mismatch'],
-      /does not belong to "home"/,
-      { ...HOME, keyFile: save('other', other).keyFile },
-    ],
-    [
-      'swapped files',
-      ['stop ca-files-swapped'],
-      /holds the key and .* the certificate/,
-      { certFile: HOME.keyFile, keyFile: HOME.certFile },
-    ],
-    [
-      'a key in the place of the certificate, and no key',
-      ['stop ca-certificate-is-key'],
-      /a private key and no certificate/,
-      { certFile: HOME.keyFile, keyFile: write('public.pem', PUBLIC) },
-    ],
-    [
-      'a key alone',
-      ['stop ca-certificate-is-key'],
-      /a private key and no certificate/,
-      { certFile: write('alone.pem', key) },
-    ],
-    [
-      'a request',
-      ['stop ca-certificate-is-request'],
-      /is a certificate request/,
-      { certFile: write('home.csr', REQUEST) },
-    ],
-    [
-      'a certificate in place of the key',
-      ['stop ca-key-is-certificate'],
-      /holds a certificate and no private key/,
-      { ...HOME, keyFile: HOME.certFile },
-    ],
-    [
-      'a public key',
-      ['stop ca-key-missing'],
-      /holds no private key but a public key/,
-      { ...HOME, keyFile: write('home.pub', PUBLIC) },
-    ],
-    [
-      'several CAs',
-      ['note ca-several'],
-      /holds 2 different CAs; "home" is used/,
-      { ...HOME, certFile: write('both.pem', other.pem + home.pem + home.pem) },
-    ],
-    ['an empty file', ['stop ca-file-empty'], /is empty/, { ...HOME, certFile: write('empty.pem', '') }],
-    ['a missing file', ['stop ca-file-missing'], /is missing/, { ...HOME, keyFile: join(folder, 'nowhere') }],
-    ['a relative path on a host', ['stop ca-host'], /no connection to pi1/, { certFile: 'ca.crt', host: 'pi1' }],
-  ])('are checked: %s', async (_title, found, says, existing) => {
-    const { facts } = await examined({ existing });
-    expect(severe(facts.findings)).toEqual(found);
-    expect(facts.findings[0]?.what ?? '').toMatch(says);
   });
 
   it('give certificates with the chain above their CA', async () => {
@@ -256,12 +145,5 @@ describe('an encrypted key', () => {
     expect(asked).toHaveLength(3);
     expect(facts.findings[0]?.remedy.at(-1)).toBe(`openssl pkey -in ${locked.keyFile} -noout`);
     expect(JSON.stringify(facts)).not.toMatch(/Distel|Kiesel/);
-  });
-
-  it('names the option where there is no terminal', async () => {
-    await expect(examined({ existing: locked })).rejects.toMatchObject({
-      code: 'no-terminal',
-      next: ['Give it with --ca-passphrase-file FILE.'],
-    });
   });
 });

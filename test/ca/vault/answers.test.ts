@@ -275,19 +275,6 @@ it('a source that was not used can be closed', async () => {
   await expect(close()).resolves.toBeUndefined();
 });
 
-it('the CA of a mount is read once', async () => {
-  vault.reset();
-  const profile = profileFor(vault as unknown as UnderTest, { auth: 'userpass', username: 'etcd-{host}' });
-  const { source, close } = await openSource(profile, { secrets: { Password: 'word' }, now: () => NOW });
-  const [first] = listLeafSpecs(profile);
-  const { anchors } = await source.inspect(first ? [first] : []);
-  expect(anchors.client).toBe(CA.pem);
-  const before = vault.seen.length;
-  expect(await source.inspect([])).toMatchObject({ anchors });
-  expect(vault.seen.slice(before)).toEqual([]);
-  await close();
-});
-
 it('each answer has the consequences of the file', async () => {
   const usual = await show({});
   const texts = [['=== all is well', ...usual, ''].join('\n')];

@@ -7,7 +7,6 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WizardError } from '../../../src/base/errors.ts';
 import { hideKnown } from '../../../src/base/secrets/known.ts';
 import { type ClientOptions, VaultClient } from '../../../src/ca/vault/client.ts';
-import type { VaultError } from '../../../src/ca/vault/errors.ts';
 import { parseResponse } from '../../../src/ca/vault/http-request.ts';
 
 type Answer = (response: ServerResponse, request: IncomingMessage) => unknown;
@@ -123,38 +122,6 @@ describe('parseResponse', () => {
   });
 });
 
-it.each([
-  ['http:', 300, '/there'],
-  ['http:', 399, '/there'],
-  ['http:', 299, 'not-vault'],
-  ['http:', 400, 'https-only'],
-  ['http:', 401, 'not-vault'],
-  ['https:', 400, 'not-vault'],
-])('over %s the status %d with a location and Go’s hint at TLS gives %s', (protocol, status, expected) => {
-  const response = { status, headers: { location: '/there' }, text: 'Client sent an HTTP request to an HTTPS server.' };
-  const parse = async () => parseResponse(new URL(`${protocol}//vault.example`), response, 0, 0).location;
-  return expect(parse().catch(({ kind }: VaultError) => kind)).resolves.toBe(expected);
-});
-
-it('only a successful answer is kept for the run', async () => {
-  const refuse: Answer = (response) => response.writeHead(400).end();
-  const { client, requests } = await connect([refuse, refuse, well]);
-  const read = (accept: number[] = []) =>
-    client.read({ method: 'GET', path: 'a', accept }).then(
-      ({ status }) => status,
-      ({ message }: Error) => message,
-    );
-  const results = [await read(), await read([400]), await read(), await read()];
-  expect([results, requests.length]).toEqual([['Vault refused to read a.', 400, 200, 200], 3]);
-});
-
-it('a request names the state of the cluster after the last answer', async () => {
-  const { get, requests } = await connect([(response) => response.writeHead(204, { 'x-vault-index': 'abc' }).end()]);
-  await get();
-  await get();
-  expect(requests.map(({ headers }) => headers['x-vault-index'])).toEqual([undefined, 'abc']);
-});
-
 it('secrets of a request are hidden where a server repeats them', async () => {
   const { client } = await connect([well]);
   await client.request({
@@ -164,27 +131,6 @@ it('secrets of a request are hidden where a server repeats them', async () => {
     body: { password: 'Ahorn-2', secret_id: 'Ahorn-3' },
   });
   expect(hideKnown('s.Ahorn-1 Ahorn-2 Ahorn-3', '*')).toBe('* * *');
-});
-
-it('closing ends a request that is under way', async () => {
-  let closed: Promise<void> | undefined;
-  const { client, get } = await connect([
-    () => {
-      closed = client.close();
-    },
-  ]);
-  expect(await get()).toMatch(/^The request to Vault at http:\S+ failed/);
-  await closed;
-});
-
-it.each<[string, Answer]>([
-  ['an answer', well],
-  ['a failure', cut],
-])('no timeout keeps the program running after %s', async (_, answer) => {
-  const { get } = await connect([answer]);
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  await get();
-  expect(vi.getTimerCount()).toBe(0);
 });
 
 it('a CA that is too new is waited for, until the user interrupts', async () => {

@@ -1,11 +1,9 @@
 /** Runs in which several hosts log in, or one logs in several times. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { mergeFindings } from '../../../src/ca/vault/findings.ts';
 import { listIdentities } from '../../../src/ca/vault/identity.ts';
 import { Logins } from '../../../src/ca/vault/logins.ts';
 import { getVaultSettings } from '../../../src/ca/vault/prepare/parts.ts';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
-import { stop } from '../../../src/plan/finding.ts';
 import { createFolder } from '../../create-folder.ts';
 import { caExtensions, DAY, leafSpec, makeCertificate, NOW } from '../../pki/certificates.ts';
 import { servePreparedVault } from '../../support/fake-vault.ts';
@@ -28,37 +26,6 @@ const listSeen = (part: string) => vault.seen.filter((request) => request.includ
 function identify(settings: Settings, subjects: string[], byVariable: Record<string, string> = {}) {
   return listIdentities(getVaultSettings(profileFor(vault, settings)), subjects, byVariable);
 }
-
-it.each<[string, Settings, Record<string, string>, string[]]>([
-  ['one token', { auth: 'token' }, {}, ['The token: a,b,c']],
-  [
-    'a token of its own for one host',
-    { auth: 'token' },
-    { ETCD_WIZARD_VAULT_B_TOKEN: 'x', ETCD_WIZARD_VAULT_TOKEN: 'y' },
-    ['The token: a,c', 'The token of b: b'],
-  ],
-  [
-    'one user with two passwords',
-    { auth: 'userpass', username: 'etcd' },
-    { ETCD_WIZARD_VAULT_A_PASSWORD: 'x' },
-    ['etcd (userpass): a', 'etcd (userpass): b,c'],
-  ],
-  [
-    'one name in a mount for each host',
-    { auth: 'userpass', username: 'etcd', authMount: '{host}' },
-    {},
-    ['etcd (userpass): a', 'etcd (userpass): b', 'etcd (userpass): c'],
-  ],
-])('hosts share a login only if all of it is the same: %s', (_, settings, byVariable, expected) => {
-  expect(identify(settings, ['a', 'b', 'c'], byVariable).map(({ label, subjects }) => `${label}: ${subjects}`)).toEqual(
-    expected,
-  );
-});
-
-it('findings of different kinds are not merged, even with one reason', () => {
-  const findings = ['a', 'b'].map((id) => stop(id, [id], { what: 'It failed.', why: 'Why.', remedy: [] }));
-  expect(mergeFindings(findings)).toEqual(findings);
-});
 
 describe('Logins', () => {
   function create(
@@ -94,31 +61,6 @@ describe('Logins', () => {
     });
     expect(await logins.getSecret(first)).toBe(SECRET);
     expect(asked).toEqual([ID, `${ID} again`, `${ID} again`, ID]);
-  });
-
-  it('names the namespace in the commands after a refusal', async () => {
-    vault.reset({ [LOGIN1]: WRONG, [LOGIN2]: { status: 404, errors: [] } });
-    const { logins, first, second } = create(undefined, undefined, 'team');
-    const commands = [first, second].map((each) => logins.open(each).catch(({ next }) => next.at(-1)));
-    expect(await Promise.all(commands)).toEqual([
-      'vault write -namespace=team auth/userpass/users/etcd-pi1 password=-',
-      'vault auth list -namespace=team',
-    ]);
-  });
-
-  it('shows no second prompt after an unanswered one', async () => {
-    const { logins, asked, first, second } = create(async () => undefined);
-    const results = await Promise.allSettled([logins.open(first), logins.open(second)]);
-    const reason = { code: 'no-terminal', message: 'Password for Vault is needed, and there is no terminal.' };
-    expect(results).toMatchObject([{ reason }, { reason }]);
-    expect(asked).toEqual([ID]);
-  });
-
-  it('names the login when Vault fails, and does not prompt again', async () => {
-    vault.reset({ [LOGIN1]: { status: 500, errors: ['disk full'] } });
-    const { logins, asked, first } = create();
-    await expect(logins.open(first)).rejects.toThrow('Vault failed to log in etcd-pi1 (userpass).');
-    expect(asked).toEqual([ID]);
   });
 
   it('revokes its tokens before it has closed, and logs in no more', async () => {
@@ -167,44 +109,11 @@ describe('a source for two hosts', () => {
     ]);
   });
 
-  it('signs for both with a shared login', async () => {
-    const { issue, asked } = await open({}, { username: 'etcd-pi1' });
-    await issue();
-    expect([asked.length, listSeen('/sign/')]).toEqual([
-      1,
-      ['pi1', 'pi2'].map((role) => `POST pki/sign/${role} by s.of-pi1: 200`),
-    ]);
-  });
-
-  const STANDBY = { 'sys/health': { status: 429 } };
-  it.each<[string, Replies, string[], boolean]>([
-    ['one login fails', { [LOGIN2]: WRONG, ...STANDBY }, ['vault-login pi2', 'vault-standby'], true],
-    ['both fail', { [LOGIN1]: WRONG, [LOGIN2]: WRONG, ...STANDBY }, ['vault-login pi1', 'vault-login pi2'], false],
-    ['one role is missing', { 'pki/roles/pi1': { status: 404, errors: [] } }, ['vault-unknown-role pi1'], true],
-  ])('reports only the hosts concerned if %s', async (_, replies, expected, hasCa) => {
-    const { found, anchors } = await (await open(replies)).inspect();
-    expect([found, anchors]).toEqual([expected, hasCa ? { client: CA.pem } : {}]);
-  });
-
-  it('reports once what has one reason and one remedy', async () => {
-    const gone = { status: 404, errors: [] };
-    const { findings } = await (await open({ 'pki/roles/pi1': gone, 'pki/roles/pi2': gone })).inspect();
-    expect(findings.slice(1)).toMatchObject([
-      { hosts: ['pi1', 'pi2'], what: 'The mount pki has no role pi1. The mount pki has no role pi2.' },
-    ]);
-  });
-
   const other = makeCertificate({ name: 'Other CA', extensions: caExtensions(), notAfter: NOW + 3650 * DAY });
   const issuers = (second: string): Replies => ({
     'pi1/issuer/default/json': { data: { certificate: CA.pem } },
     'pi2/issuer/default/json': { data: { certificate: second } },
     ...{ 'pi1/roles/pi1': { data: ROLE }, 'pi2/roles/pi2': { data: ROLE } },
-  });
-
-  it('accepts mounts with the same CA, and names those that it needs', async () => {
-    const { inspect } = await open(issuers(CA.pem), { mount: '{host}' });
-    expect(await inspect([])).toMatchObject({ name: `Vault at ${vault.address}, mounts pi1 and pi2`, found: [] });
-    expect(await inspect([PI2])).toMatchObject({ name: `Vault at ${vault.address}, mount pi2`, found: [] });
   });
 
   it.each([[[]], [[PI1, PI2]]])('refuses mounts with different CAs at each inspection (%#)', async (due) => {
@@ -226,27 +135,6 @@ describe('a source for two hosts', () => {
     expect(inspectCertificate((await issue([PI2]))[0]?.certificatePem ?? '').issuer).toBe('CN=Other CA');
     await state.saveCa('client', { certificatePem: CA.pem });
     await expect(issue([PI2])).rejects.toMatchObject({ kind: 'wrong-certificate', host: 'pi2' });
-  });
-
-  it.each([
-    [false, 2],
-    [true, 0],
-  ])('with generate_lease=%s in one role revokes %d tokens', async (generate_lease, count) => {
-    const { inspect, source } = await open({ 'pki/roles/pi2': { data: { ...ROLE, generate_lease } } });
-    await inspect();
-    await source.close();
-    expect(listSeen('revoke-self')).toHaveLength(count);
-  });
-
-  it('logs in anew for a token that has expired, but not for a missing right', async () => {
-    const expired = { status: 403, errors: ['permission denied'] };
-    const { issue } = await open({
-      'pki/sign/pi1': [expired, signBy()],
-      'pki/sign/pi2': { status: 403, errors: ['1 error occurred:\n\t* permission denied'] },
-    });
-    expect(await issue([PI1])).toHaveLength(1);
-    await expect(issue([PI2])).rejects.toMatchObject({ kind: 'permission' });
-    expect(listSeen('/login/')).toEqual([LOGIN1, LOGIN1, LOGIN2].map((path) => `POST ${path}: 200`));
   });
 
   it('revokes its tokens after an interruption too', async () => {

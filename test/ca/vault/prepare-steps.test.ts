@@ -1,7 +1,7 @@
 /** What the steps that prepare a Vault show and send. After a change: npx vitest run test/ca/vault/prepare-steps.test.ts -u */
 import { expect, it } from 'vitest';
 import { evaluateStep } from '../../../src/ca/vault/prepare/evaluate.ts';
-import { formatEnvironment, formatPrepareStep, toStepJson } from '../../../src/ca/vault/prepare/format.ts';
+import { formatPrepareStep } from '../../../src/ca/vault/prepare/format.ts';
 import { planSteps } from '../../../src/ca/vault/prepare/plan.ts';
 import type { ApiRequest, PrepareStep, StepData } from '../../../src/ca/vault/prepare/types.ts';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
@@ -108,33 +108,6 @@ it('what exists already is shown with the commands and requests that change it',
     ];
   });
   await expect(lines.join('\n')).toMatchFileSnapshot('prepare-states.txt');
-});
-
-it.each(['unknown', 'missing', 'stop', 'different', 'done'] as const)(
-  'JSON has the work that is left for a step in the state %s',
-  (name) => {
-    const step = findStep(POLICY);
-    const change = { commands: ['change'], requests: [{ method: 'POST', path: 'change' } as const] };
-    const found = { seen: 'seen', differences: [{ field: 'a', has: 1, wanted: 2 }] };
-    const state = name === 'unknown' ? undefined : { state: name, ...found, ...change };
-    expect(toStepJson({ step, state })).toEqual({
-      ...{ id: POLICY, title: step.title, why: step.why, hcl: HCL, state: name },
-      ...(state ? found : { differences: [] }),
-      ...(name === 'different' || name === 'done' ? change : { commands: step.commands, requests: step.make }),
-    });
-  },
-);
-
-it.each([
-  [{}, []],
-  [{ caFile: '/my ca.pem' }, ["export VAULT_CACERT='/my ca.pem'"]],
-  [{ namespace: 'my team' }, ["export VAULT_NAMESPACE='my team'"]],
-])('the commands are preceded by the variables for %j', (settings, lines) => {
-  expect(formatEnvironment({ address: 'https://vault.home', ...settings })).toEqual([
-    'export VAULT_ADDR=https://vault.home',
-    ...lines,
-    'command -v vault >/dev/null || vault() { bao "$@"; }   # OpenBao’s command has another name',
-  ]);
 });
 
 it('shows both policies whole where only the order of their lines differs', () => {

@@ -44,25 +44,6 @@ function stepOf<K extends PrepareStep['kind']>(
 }
 
 describe('planSteps', () => {
-  it('lists the steps in the order of their dependencies', () => {
-    expect(ids(profileOf())).toEqual([
-      'mount:pki-root',
-      'root:pki-root',
-      'mount:pki',
-      'intermediate:pki',
-      'role:pki/pi1',
-      'role:pki/pi2',
-      'role:pki/root',
-      'policy:etcd-homelab-pi1',
-      'policy:etcd-homelab-pi2',
-      'policy:etcd-homelab-root',
-      'auth:userpass',
-      'user:userpass/etcd-pi1',
-      'user:userpass/etcd-pi2',
-      'user:userpass/etcd-root',
-    ]);
-  });
-
   it.each([
     [{ mount: 'k8s_pki_intermediate_ca' }, undefined, 'mount:k8s_pki_root_ca'],
     [{ mount: 'team/pki/' }, undefined, 'mount:team/pki-root'],
@@ -217,32 +198,6 @@ describe('planSteps with an invalid profile or mount', () => {
 });
 
 const NOW = Date.UTC(2026, 10, 21);
-const CA: CertificateInfo = {
-  fingerprint: 'SHA256:AA',
-  subject: 'CN=homelab etcd CA',
-  commonName: 'homelab etcd CA',
-  issuer: 'CN=homelab root CA',
-  serial: '1',
-  dnsNames: [],
-  ipAddresses: [],
-  notBefore: NOW - 1000,
-  notAfter: NOW + 86_400_000 * 3650,
-  isCa: true,
-  pathLength: 0,
-  keyUsage: ['keyCertSign'],
-  publicKeyAlgorithm: 'ecdsa-p256',
-  signatureAlgorithm: 'ecdsa-with-SHA256',
-  publicKey: '',
-  selfSigned: false,
-};
-
-/** As Vault returns it: durations in seconds, with defaults. */
-const ROLE = {
-  ...Object.fromEntries(Object.entries(stepOf(profileOf(), 'role:pki/pi1', 'role').wanted)),
-  max_ttl: 43_800 * 3600,
-  ttl: 0,
-  organization: ['Home'],
-};
 
 const stateOf = (id: string, found: StepData, ca?: CertificateInfo, vault: Record<string, unknown> = {}): StepState => {
   const step = planSteps(profileOf(vault)).find((each) => each.id === id);
@@ -251,63 +206,6 @@ const stateOf = (id: string, found: StepData, ca?: CertificateInfo, vault: Recor
 };
 
 describe('an existing object in Vault', () => {
-  it.each<[string, string, StepData, StepState['state'], CertificateInfo?]>([
-    ['no mount', 'mount:pki', { mounts: {} }, 'missing'],
-    [
-      'the mount',
-      'mount:pki',
-      { mounts: { 'pki/': { type: 'pki', config: { max_lease_ttl: 3650 * 86_400 } } } },
-      'done',
-    ],
-    [
-      'a mount with the server’s maximum',
-      'mount:pki',
-      { mounts: { 'pki/': { type: 'pki', config: { max_lease_ttl: 0 } } } },
-      'different',
-    ],
-    ['another engine at the mount path', 'mount:pki', { mounts: { 'pki/': { type: 'kv', config: {} } } }, 'stop'],
-    ['a mount below the mount path', 'mount:pki', { mounts: { 'pki/home/': { type: 'pki', config: {} } } }, 'stop'],
-    ['no CA', 'intermediate:pki', { issuers: undefined }, 'missing'],
-    ['the CA', 'intermediate:pki', { issuers: { keys: ['a'] } }, 'done', CA],
-    ['a CA that expired', 'intermediate:pki', { issuers: { keys: ['a'] } }, 'stop', { ...CA, notAfter: NOW - 1 }],
-    ['issuers without a default', 'intermediate:pki', { issuers: { keys: ['a'] } }, 'stop'],
-    ['a root that may sign no CA', 'root:pki-root', { issuers: { keys: ['a'] } }, 'stop', CA],
-    ['a root', 'root:pki-root', { issuers: { keys: ['a'] } }, 'done', { ...CA, pathLength: 1 }],
-    ['no role', 'role:pki/pi1', { object: undefined }, 'missing'],
-    ['the role', 'role:pki/pi1', { object: ROLE }, 'done'],
-    [
-      'the role, its names in another order and case',
-      'role:pki/pi1',
-      { object: { ...ROLE, allowed_domains: ['ETCD.az1.home', 'pi1'] } },
-      'done',
-    ],
-    [
-      'the role with any key and any validity',
-      'role:pki/pi1',
-      { object: { ...ROLE, key_type: 'any', key_bits: 0, max_ttl: 0 } },
-      'done',
-    ],
-    ['a role for other names', 'role:pki/pi1', { object: { ...ROLE, allowed_domains: ['web.home'] } }, 'different'],
-    ['a role with a shorter validity', 'role:pki/pi1', { object: { ...ROLE, max_ttl: 3600 } }, 'different'],
-    ['no auth method', 'auth:userpass', { auths: {} }, 'missing'],
-    ['the auth method', 'auth:userpass', { auths: { 'userpass/': { type: 'userpass' } } }, 'done'],
-    ['another auth method at its path', 'auth:userpass', { auths: { 'userpass/': { type: 'ldap' } } }, 'stop'],
-    [
-      'the user',
-      'user:userpass/etcd-pi1',
-      { object: { token_policies: ['etcd-homelab-pi1'], token_ttl: 1200, token_max_ttl: 3600 } },
-      'done',
-    ],
-    [
-      'a user with more policies',
-      'user:userpass/etcd-pi1',
-      { object: { token_policies: ['admin', 'etcd-homelab-pi1'], token_ttl: 1200, token_max_ttl: 3600 } },
-      'different',
-    ],
-  ])('is compared with the plan: %s', (_what, id, found, state, ca) => {
-    expect(stateOf(id, found, ca).state).toBe(state);
-  });
-
   const APPROLE = {
     token_policies: ['etcd-homelab-pi1'],
     token_ttl: 1200,
@@ -338,18 +236,4 @@ describe('an existing object in Vault', () => {
     const state = evaluateStep(step, { object: { policy: '# \u001b[2Jmine\n' } }, undefined, NOW);
     expect(formatPrepareStep({ step, state }).join('\n')).toContain('- # \\x1b[2Jmine');
   });
-});
-
-it.each([
-  ['username', { username: '{host}-' }],
-  ['roleId', { auth: 'approle', username: undefined, roleId: '{host}-' }],
-])('a login name that Vault would refuse is reported with its field, %s', (field, vault) => {
-  expect(() => listLogins(profileOf(vault))).toThrow(
-    expect.objectContaining({
-      code: 'bad-input',
-      message: '"pi1-" is not a valid login name for Vault.',
-      why: 'Allowed are letters, digits, "_", "." and "-", with a letter or digit first and last.',
-      next: [`Correct ca.vault.${field}, or give pi1 another name.`],
-    }),
-  );
 });

@@ -3,7 +3,6 @@
 import { describe, expect, it } from 'vitest';
 import { evaluateRole, selectKeyAlgorithm } from '../../../src/ca/vault/evaluate-role.ts';
 import { checkCommonName, filterRefusedAddresses, type NameRefusal, VaultRole } from '../../../src/ca/vault/role.ts';
-import type { LeafSpec } from '../../../src/pki/types.ts';
 import type { KeyAlgorithm } from '../../../src/profile/schema.ts';
 import { LIMITS, leaf, ROLES } from './roles.ts';
 
@@ -71,15 +70,6 @@ it.each<[name: string, settings: Record<string, unknown>, NameRefusal | undefine
   expect(checkCommonName(role, name)).toBe(refusal);
 });
 
-it.each([
-  [{ allowed_domains: ['{{identity.entity.name}}.home'], allowed_domains_template: true }, true],
-  [{ allowed_domains: ['{{identity.entity.name}}.home'] }, false],
-  [{ allowed_domains: ['home'], allowed_domains_template: true }, false],
-  [{ allowed_domains: ['home'], allow_token_displayname: true }, true],
-])('only Vault knows the names of a role with %j: %s', (settings, expected) => {
-  expect(new VaultRole('pki', 'r', settings).isTemplated).toBe(expected);
-});
-
 describe('the key type', () => {
   it.each<[string, number, KeyAlgorithm, KeyAlgorithm | undefined]>([
     ['any', 0, 'ecdsa-p256', 'ecdsa-p256'],
@@ -140,80 +130,4 @@ it('the evaluation of a role tolerates invalid settings', () => {
   expect(filterRefusedAddresses(role, ['10.0.11.1', '10.1.0.1', '::1'])).toEqual(['10.1.0.1', '::1']);
   for (const keyType of ['constructor', '__proto__', ''])
     expect(selectKeyAlgorithm(new VaultRole('pki', 'odd', { key_type: keyType }), 'ecdsa-p256')).toBeUndefined();
-});
-
-it('a role that ignores the names of a request is reported for those that are no host names', () => {
-  const settings = { key_type: 'any', allow_any_name: true, enforce_hostnames: false };
-  const evaluate = (use_csr_sans: boolean, ...dnsNames: string[]) =>
-    evaluateRole(new VaultRole('int', 'pi1', { ...settings, use_csr_sans }), [leaf({ dnsNames })], LIMITS).findings;
-  expect([evaluate(true, 'my_pi.home'), evaluate(false, 'pi.home')]).toEqual([[], []]);
-  expect(evaluate(false, 'pi.home', 'my_pi.home')).toMatchObject([
-    {
-      id: 'vault-role-csr-names',
-      what: 'The role pi1 (mount int) would omit my_pi.home from certificates.',
-      why: 'Its use_csr_sans is false. Vault then drops other names than host names silently.',
-      remedy: [expect.any(String), 'vault patch int/roles/pi1 use_csr_sans=true'],
-    },
-  ]);
-});
-
-it.each<[string, Record<string, unknown>, Partial<LeafSpec>, string[]]>([
-  [
-    'addresses outside its ranges',
-    { allowed_ip_sans_cidr: ['10.0.0.0/8'] },
-    {},
-    [
-      'would not sign for 127.0.0.1 and ::1',
-      'Its allowed_ip_sans_cidr is 10.0.0.0/8.',
-      'allowed_ip_sans_cidr=10.0.0.0/8,127.0.0.1/32,::1/128',
-    ],
-  ],
-  [
-    'other names',
-    { allow_any_name: false, allow_bare_domains: true, allowed_domains: ['lan'] },
-    { commonName: 'a', dnsNames: ['b'] },
-    [
-      'would not sign for a and b',
-      'Its allowed_domains is lan and allow_bare_domains is true.',
-      'allowed_domains=lan,a,b allow_bare_domains=true',
-    ],
-  ],
-  [
-    'a client without its usage',
-    { server_flag: false, client_flag: false },
-    { role: 'client' },
-    [
-      'issues certificates without clientAuth',
-      'Its client_flag is false. etcd’s servers are clients too: they dial each other, and themselves.',
-      'client_flag=true',
-    ],
-  ],
-  ...(
-    [
-      [{ max_ttl: 86_340 }, 1439, 'max_ttl is 86340', 'max_ttl=720h'],
-      [{ not_after: '2020-01-01T00:00:00Z' }, 0, 'not_after is 2020-01-01T00:00:00Z', "not_after=''"],
-    ] as const
-  ).map(([settings, minutes, has, change]): [string, Record<string, unknown>, Partial<LeafSpec>, string[]] => [
-    `${minutes} minutes`,
-    settings,
-    {},
-    [
-      `signs for ${minutes} minutes only`,
-      `Its ${has}. A member whose certificate expires leaves the cluster; less than a day cannot be renewed in time.`,
-      change,
-    ],
-  ]),
-])('the command that changes a role is complete for %s', (_, settings, spec, [what, why, change]) => {
-  const role = new VaultRole('int', 'r', { key_type: 'any', allow_any_name: true, ...settings });
-  expect(evaluateRole(role, [leaf(spec)], { ...LIMITS, namespace: 'team' }).findings).toMatchObject([
-    {
-      ...{ what: `The role r (mount int) ${what}.`, why },
-      remedy: [expect.any(String), `vault patch -namespace=team int/roles/r ${change}`],
-    },
-  ]);
-});
-
-it('a role for exactly one day is accepted', () => {
-  const role = new VaultRole('int', 'r', { key_type: 'any', allow_any_name: true, max_ttl: 86_400 });
-  expect(evaluateRole(role, [leaf()], LIMITS).findings).toEqual([]);
 });

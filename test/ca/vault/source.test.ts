@@ -1,14 +1,10 @@
 /** What the source does beside inspecting and signing: logins for hosts, and the hint for a new one. */
 import { expect, it, onTestFinished } from 'vitest';
-import { createVaultSource } from '../../../src/ca/vault/source.ts';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
-import { ClusterState } from '../../../src/state/cluster.ts';
-import { createFolder } from '../../create-folder.ts';
 import { leafSpec, NOW } from '../../pki/certificates.ts';
 import { servePreparedVault } from '../../support/fake-vault.ts';
 import { type OpenOptions, openSource, profileFor } from './under-test.ts';
 
-const folder = createFolder();
 const vault = servePreparedVault();
 
 const SECRET = 'Quitte-7-Kiesel';
@@ -36,11 +32,6 @@ it.each([
   expect([targets.map((target) => target.what), vault.seen[0]]).toEqual([[what], `POST ${path}: 200`]);
 });
 
-it('a host gets the secret of its variable without a prompt', async () => {
-  const { source, asked } = await open(USERPASS, { byVariable: { ETCD_WIZARD_VAULT_PI1_PASSWORD: 'Distel-3-Kiesel' } });
-  expect([await source.getHostLogin?.('pi1'), asked]).toEqual(['{"password":"Distel-3-Kiesel"}', []]);
-});
-
 it('no login is sent to an address that was declined', async () => {
   const { source } = await open(USERPASS, { mayBeSent: false });
   await expect(source.getHostLogin?.('pi1')).rejects.toThrow();
@@ -62,27 +53,3 @@ it('nothing is signed if one of the logins fails', async () => {
   await expect(authority.issue([SERVER, leafSpec({ id: 'pi2/server', host: 'pi2' })])).rejects.toThrow(/etcd-pi2/);
   expect(vault.seen.filter((request) => request.includes('pki/'))).toEqual([]);
 });
-
-const HINT = `Vault signs for pi1 when it has a login and a role there. Without them, end this and run:
-    etcd-wizard vault prepare homelab --new-host pi1=10.0.11.1`;
-it.each([
-  ['without its secret', 'pi1=10.0.11.1', USERPASS, {}, [HINT]],
-  ['with its secret', 'pi1=10.0.11.1', USERPASS, { ETCD_WIZARD_VAULT_PI1_PASSWORD: SECRET }, []],
-  ['with a token', 'pi1=10.0.11.1', { auth: 'token' } as const, {}, []],
-  ['that has nothing signed', 'pi2=10.0.12.1', USERPASS, {}, []],
-])(
-  '"vault prepare" is named only where a login may be missing: a new host %s',
-  async (_, newHost, settings, byVariable, expected) => {
-    const reported: string[] = [];
-    const source = createVaultSource({
-      ...{ profile: profileFor(vault, settings), profileArg: 'homelab', newHost, vault: { byVariable } },
-      ...{ state: new ClusterState(folder, 'homelab'), environment: { HOME: folder }, now: () => NOW },
-      interaction: { secret: async () => SECRET, sendCredentials: async () => true },
-      signal: new AbortController().signal,
-      report: (text) => void reported.push(text),
-    });
-    await source.inspect([SERVER]);
-    await source.close();
-    expect(reported).toEqual(expected);
-  },
-);

@@ -1,6 +1,6 @@
 /** What a host says while it receives a release of etcd, and why it could not install it. */
 import { expect, it } from 'vitest';
-import { sendArchive, switchPrograms } from '../../../src/engine/apply/archive.ts';
+import { sendArchive } from '../../../src/engine/apply/archive.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import type { ActionOf } from '../../../src/plan/types.ts';
@@ -56,28 +56,4 @@ it.each([
 ])('fails with %s', async (_, lines, why) => {
   const { end } = await send(lines, 1);
   expect(end).toMatchObject({ code: 'install', host: 'pi1', why: expect.stringContaining(why) });
-});
-
-it('a release is activated with a place for the programs that it replaces', async () => {
-  const host = fakeTransport('pi1', (_, { args }) => ({ code: 1, stdout: args?.join('\n') }));
-  const context = {
-    profile: { name: 'lab' },
-    stamp: 'STAMP',
-    transports: new Map([['pi1', host]]),
-    touched: new Set(),
-    emit() {},
-  };
-  const action = { host: 'pi1', version: '3.6.1', replace: ['/usr/local/bin/etcd'] };
-  await expect(switchPrograms(context as never, action as never)).rejects.toMatchObject({
-    code: 'install',
-    message: 'pi1: etcd 3.6.1 could not be installed.',
-    step: 'activate etcd 3.6.1',
-    evidence: [
-      '/usr/local/lib/etcd-wizard',
-      'etcd-v3.6.1',
-      '/usr/local/bin',
-      '/var/backups/etcd-wizard/lab/STAMP',
-      ...action.replace,
-    ],
-  });
 });

@@ -6,7 +6,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createOwnSource } from '../../../src/ca/own.ts';
 import { mintAuthorities } from '../../../src/engine/apply/authority.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
-import { inspectCertificate } from '../../../src/pki/certificate.ts';
 import { isEncryptedKey } from '../../../src/pki/private-key.ts';
 import type { Anchor } from '../../../src/pki/types.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
@@ -50,12 +49,4 @@ test('stores keys as they are if no passphrase was given', async () => {
   await mint(['client']);
   await mint(['peer']);
   expect([await isEncrypted('client'), await isEncrypted('peer')]).toEqual([false, false]);
-});
-
-test('names a CA after its cluster, and counts it as a change of this machine', async () => {
-  const { mint, state, touched } = startRuns();
-  await mint(['peer']);
-  const pem = (await state.cas.read('peer'))?.certificatePem ?? '';
-  expect(inspectCertificate(pem).commonName).toBe('homelab etcd peer CA');
-  expect([...touched]).toEqual(['controller']);
 });

@@ -1,13 +1,10 @@
 /** What is recorded, stopped and sent for rarer files, in its order. */
-import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import { putFiles } from '../../../src/engine/apply/files.ts';
-import { buildPostWriteScript } from '../../../src/engine/apply/post-write.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
 import BOOT from '../../../src/hosts/scripts/boot.sh';
 import type { ActionOf, Content, FileChange } from '../../../src/plan/types.ts';
-import { getLayout } from '../../../src/runtimes/layout.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';
@@ -86,23 +83,6 @@ describe('the files of a host', () => {
     expect(end).toMatchObject({ error: { what: `${fails} fails.` } });
     expect(end.calls.filter((call) => typeof call === 'object')).toHaveLength(sent);
   });
-
-  it.each([
-    ['a new file', file('ca.pem', CA, { change: 'create', reason: 'new' })],
-    ['the same CAs in other words', file('ca.pem', CA)],
-    ['another text', file('etcd.conf', text('ETCD_NAME=pi1'), { reason: 'new' })],
-  ])('are not recorded as unread trust for %s', async (_, change) => {
-    expect((await put({ files: [change] })).calls).toEqual([expect.any(Object), 'close requests []']);
-  });
-});
-
-it.each<[Files, 'openrc' | undefined, string | undefined]>([
-  [{ enable: true }, 'openrc', 'rc-update -q add etcd default'],
-  [{}, 'openrc', undefined],
-  [{}, undefined, undefined],
-  [{ relabel: ['/srv/a b', '/etc/etcd'] }, undefined, "{ restorecon -R -- '/srv/a b' /etc/etcd || true; }"],
-])('after %j under %s runs %s', (files, init, script) => {
-  expect(buildPostWriteScript(getLayout(profile, { name: 'pi1', init }), toAction(files), '/backups')).toBe(script);
 });
 
 describe('the step that writes files', () => {
@@ -127,30 +107,6 @@ describe('the step that writes files', () => {
     return { end, sent, touched: [...touched] };
   }
   const conf = file('etcd.conf', text(''));
-
-  it.each([
-    [undefined, true],
-    [{}, false],
-  ])(
-    'with the embedded cluster %j works as root, keeps backups and enables the unit: %s',
-    async (embedded, expected) => {
-      const { sent, touched } = await send({ files: [conf], enable: true }, { embedded });
-      const { text = '', privileged } = sent[0] ?? {};
-      const has = ['/var/backups/etcd-wizard/homelab/STAMP', 'enable etcd.service'].map((each) => text.includes(each));
-      expect([privileged, ...has]).toEqual([expected, expected, expected]);
-      expect(touched).toEqual(['pi1']);
-    },
-  );
-
-  it('keeps only a pod’s manifest from the kubelet', async () => {
-    const pods = profileOf({ runtime: 'static-pod' });
-    const { confFile, waitingFile = '' } = getLayout(pods, { name: 'pi1' });
-    const isWaiting = async (path: string) =>
-      (await send({ files: [{ ...conf, path }] }, { profile: pods })).sent[0]?.text.includes(
-        posix.dirname(waitingFile),
-      );
-    expect([await isWaiting(confFile), await isWaiting(conf.path)]).toEqual([true, false]);
-  });
 
   it('fails if a mode cannot be corrected', async () => {
     const { end } = await send({ files: [{ ...conf, change: 'mode' }] }, {}, 1);

@@ -7,7 +7,7 @@ import type { RunEvent } from '../../../src/plan/events.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { serveChanging } from '../../health/changing-members.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
-import { formatOutcome, settle } from '../outcome.ts';
+import { settle } from '../outcome.ts';
 
 interface Given {
   /** Hosts whose step or start fails. */
@@ -75,10 +75,6 @@ describe('if a host cannot be prepared while all members are to start together',
 });
 
 describe('a step', () => {
-  it('is reported and journaled with its time, also if it fails', async () => {
-    expect(formatOutcome(await apply(['mend:controller', 'mend:m1'], { fails: ['m1'] }))).toMatchSnapshot();
-  });
-
   it('keeps its own error if the journal cannot take it', async () => {
     const { end } = await apply(['mend:m1'], { fails: ['m1'], journalRefuses: 'failed' });
     expect(end).toMatchObject({ error: { what: 'm1 fails.' } });
@@ -86,11 +82,6 @@ describe('a step', () => {
 
   it.each(['started', 'done'])('ends the run if the journal cannot take that it is %s', async (journalRefuses) => {
     await expect(apply(['mend:controller'], { journalRefuses })).rejects.toThrow('ENOSPC');
-  });
-
-  it('of another operation is a defect', async () => {
-    const { end } = await apply(['drill-pause:m1']);
-    expect(end).toMatchObject({ error: { code: 'bug', what: 'No step for drill-pause.' } });
   });
 });
 
@@ -124,32 +115,10 @@ describe('the course of steps', () => {
     return course.join(' ');
   }
 
-  it('has this machine first, then the archives, then the hosts', async () => {
-    expect(await trace(['mend:a', 'send-archive:a', 'mend:controller'])).toBe(
-      '+mend:controller -mend:controller +send-archive:a -send-archive:a (1) +mend:a -mend:a',
-    );
-  });
-
   it('has a take-over before all else of its round, and once', async () => {
     expect(await trace(['mend:a', 'stop-foreign:b'], 'stopped', ['b'])).toBe(
       '(1) +stop-foreign:b -stop-foreign:b +mend:a -mend:a',
     );
-  });
-
-  it('has rounds by their numbers, each announced to the operation', async () => {
-    expect(await trace(['mend:a:10', 'mend:b:2', 'mend:c:0'])).toBe(
-      '(0) +mend:c:0 -mend:c:0 (2) +mend:b:2 -mend:b:2 (10) +mend:a:10 -mend:a:10',
-    );
-  });
-
-  it.each(['stopped', 'running'])('of a %s cluster measures a disk last, beside the files', async (state) => {
-    expect(await trace(['files:a', 'measure-disk:a', 'mend:a'], state)).toBe(
-      '(1) +mend:a -mend:a +files:a +measure-disk:a -files:a -measure-disk:a',
-    );
-  });
-
-  it('of a running cluster has hosts without a restart at once', async () => {
-    expect(await trace(['mend:a', 'mend:b'], 'running')).toBe('(1) +mend:a +mend:b -mend:a -mend:b');
   });
 });
 

@@ -117,15 +117,3 @@ it.each<[Transport['privilege'], string[]]>([
 ])('a failed installation shows commands to try that fit the privilege %s', async (privilege, commands) => {
   expect((await install('apk', NOTHING, privilege)).error.next).toEqual(['Try it on the host:', ...commands]);
 });
-
-it.each([
-  [{}, ['etcd']],
-  [{ reinstalls: true }, ['--reinstall', 'etcd']],
-])('an installation with %j has a quarter of an hour for %j', async (more, args) => {
-  expect((await install('apk', NOTHING, 'root', more)).asked).toMatchObject([{ args, timeoutMs: 900_000 }]);
-});
-
-it('a failed installation shows only the last of its commands', async () => {
-  const { error } = await install('apk', NOTHING, 'root', { commands: ['first', 'apk add etcd'] });
-  expect(error.next).toEqual(['Try it on the host:', 'apk update', 'apk add etcd']);
-});

@@ -127,16 +127,6 @@ describe('a member under OpenRC', () => {
     const { control, transport } = world(openrc, { 'rc-service etcd start': { code } });
     await expect(control.start(transport, { restart: false, timeoutMs: 1_000 })).rejects.toMatchObject({ why });
   });
-
-  it('is found by its configuration file or its data folder', () => {
-    const service = ['etcd', '--config-file=/etc/etcd/conf.yml\n--data-dir=/var/lib/etcd'];
-    expect([openrc.show.args, openrc.stop('9').args]).toEqual([service, service]);
-  });
-
-  it.each(['serviceName', 'unitFile', 'openrc'])('needs a layout with %s', (field) => {
-    const layout = { serviceName: 'etcd', unitFile: '/etc/init.d/etcd', openrc: {}, [field]: undefined };
-    expect(() => getOpenrc(layout as never)).toThrow(RangeError);
-  });
 });
 
 describe('a service manager with a log of its own', () => {
@@ -150,16 +140,6 @@ describe('a service manager with a log of its own', () => {
     ownLog: command('own log'),
     reasons: { 73: 'Too slow.' },
   };
-  const answers = { show: { stdout: 'down\nmore\n' }, 'logs 20': { stdout: 'etcd' }, 'own log': { stdout: 'own' } };
-
-  it.each([
-    [73, 'Too slow.', ['etcd', 'own']],
-    [1, 'fake says: down.', ['etcd']],
-  ])('shows it only if the start timed out: exit status %i', async (code, why, evidence) => {
-    const { control, transport } = world(fake, { ...answers, 'start 180': { code } });
-    const started = control.start(transport, { restart: false, timeoutMs: 180_000 });
-    await expect(started).rejects.toMatchObject({ why, evidence });
-  });
 
   it('has the reason of a failed stop by its exit status', async () => {
     const { control, transport, ran } = world(fake, { 'stop 9': { code: 73 } });

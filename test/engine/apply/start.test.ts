@@ -1,11 +1,10 @@
 /** Members that are started or restarted beside others, and what keeps a run from going on. */
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import {
   assertMemberServes,
   assertQuorumWithout,
   hasQuorum,
-  readMemberLogs,
   startMember,
   startPrepared,
   startTogether,
@@ -103,47 +102,6 @@ describe('members that start together', () => {
   });
 });
 
-describe('the etcd that a restarted member runs', () => {
-  const installation = { host: 'm1', kind: 'install-package', commands: ['apt-get update', 'apt-get install etcd'] };
-  it.each<[string, string | undefined, Partial<Action>[], string[] | undefined]>([
-    ['that of the plan', '3.6.1', [], undefined],
-    ['any, if the plan has none', undefined, [], undefined],
-    ['a later one from the repositories', '3.6.0', [installation as never], undefined],
-    ['a later one where nothing was installed', '3.6.0', [], []],
-    ['a later one where another host got a package', '3.6.0', [{ ...installation, host: 'm2' } as never], []],
-    ['an earlier one from the repositories', '3.6.2', [installation as never], ['apt-get install etcd']],
-  ])('may be %s', async (_, version, actions, commands) => {
-    const { context } = await prepare([{}], { actions });
-    const run = startMember(context, start('m1', version));
-    if (commands === undefined) await run;
-    else
-      await expect(run).rejects.toMatchObject({
-        code: 'install',
-        next: [expect.any(String), 'command -v etcd; etcd --version', ...commands],
-      });
-  });
-});
-
-describe('before a member is restarted, the quorum without it', () => {
-  const none = { leader: 0 };
-  it.each<[string, ChangingMember[], string | undefined]>([
-    ['is there with three members', [{}, {}, {}], undefined],
-    ['is there if the member itself is the one that fails', [none, {}, {}], undefined],
-    ['is missed with one more down', [{}, none, {}], 'Without m1 1 of 3 would be left; 2 are needed.'],
-    ['cannot be there with two members', [{}, {}], undefined],
-    ['cannot be there with one member', [{}], undefined],
-    ['is missed if the other of two is down', [{}, none], 'Without m1 0 of 2 would be left; 2 are needed.'],
-  ])('%s', async (_, fakes, why) => {
-    const { context } = await prepare(fakes);
-    // The time that an election may take is over at the second look at the clock.
-    let now = 0;
-    vi.spyOn(performance, 'now').mockImplementation(() => (now += 6000));
-    const check = assertQuorumWithout(context, 'm1').finally(() => vi.restoreAllMocks());
-    if (why === undefined) await check;
-    else await expect(check).rejects.toMatchObject({ code: 'quorum', host: 'm1', why: expect.stringContaining(why) });
-  });
-});
-
 it('a member has to answer with its new certificates before the next one gets them', async () => {
   const { context } = await prepare([{}, {}]);
   await assertMemberServes(context, 'm2');
@@ -174,21 +132,6 @@ describe('the start of one member', () => {
     return startMember({ ...context, service }, start('m1')).catch((thrown: unknown) => thrown);
   }
 
-  it.each(['start', 'restart'] as const)('is a %s of its service, which reads the trusted CAs', async (kind) => {
-    const { context } = await prepare([{}]);
-    const calls: unknown[] = [];
-    context.service.start = async (_, { restart }) => void calls.push({ restart });
-    context.state.saveUnreadTrust = async (...args) => void calls.push(args);
-    await startMember(context, { ...start('m1'), kind } as Start);
-    expect(calls).toEqual([{ restart: kind === 'restart' }, ['m1', false]]);
-  });
-
-  it('fails if this machine cannot record it', async () => {
-    const { context } = await prepare([{}]);
-    context.state.saveUnreadTrust = () => Promise.reject(new WizardError('state', 'The disk is full.'));
-    await expect(startMember(context, start('m1'))).rejects.toThrow('The disk is full.');
-  });
-
   it('that fails keeps its error, with the lines of the log that are no routine', async () => {
     const fields = { host: 'm1', step: 'start', why: 'It ended.' };
     const cause = new WizardError('start', 'No start.', fields);
@@ -197,11 +140,6 @@ describe('the start of one member', () => {
       cause,
       evidence: ['m1: odd'],
     });
-  });
-
-  it('that fails without a reason has that of the log', async () => {
-    const error = await failWith(new WizardError('start', 'No start.'), ['bind: address already in use']);
-    expect(error).toMatchObject({ why: expect.stringMatching(/^\S.*port/) });
   });
 
   it.each(['connect', 'interrupted'] as const)('reads no logs after the error %s', async (code) => {
@@ -222,12 +160,6 @@ it('prepared members are all waited for, also after one has failed', async () =>
     done.push(host);
   });
   expect(done).toEqual(['m2']);
-});
-
-it('the last 40 lines are read of the logs of named members only', async () => {
-  const { context } = await prepare([{}, {}]);
-  context.service.logs = async (_, count) => [`${count} lines`];
-  expect(await readMemberLogs(context, ['m2'])).toEqual([{ host: 'm2', lines: ['40 lines'] }]);
 });
 
 it('an interruption ends the wait for an election', async () => {

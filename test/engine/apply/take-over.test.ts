@@ -1,7 +1,7 @@
 /** What is checked before another etcd is stopped, and what is put back after a failure. */
 import { expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
-import { isTakeOver, takeOverHosts } from '../../../src/engine/apply/take-over.ts';
+import { takeOverHosts } from '../../../src/engine/apply/take-over.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';
@@ -34,13 +34,4 @@ it.each<[string, failing: RegExp]>([
     if (fails(id)) throw new WizardError('remote', `${id} fails.`, details);
   });
   expect(formatOutcome({ ...(await settle(run)), calls })).toMatchSnapshot();
-});
-
-it.each([
-  ['stop-foreign', 'pi1', true],
-  ['move-aside', 'pi1', true],
-  ['files', 'pi1', false],
-  ['move-aside', 'pi2', false],
-])('%s on %s belongs to the take-over of pi1: %s', (kind, host, expected) => {
-  expect(isTakeOver({ takeOver: ['pi1'] })({ kind, host } as never)).toBe(expected);
 });

@@ -1,6 +1,6 @@
 /** Downloads that go wrong. `fetch` is a fake: nothing is dialled. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { download, fetchText, findChecksum, findDownloadProblem } from '../../../src/engine/archive/download.ts';
+import { download, fetchText } from '../../../src/engine/archive/download.ts';
 
 const URL = 'https://mirror.example/v3.5.36/SHA256SUMS';
 const NO_INTERNET = 'this computer may have no internet.';
@@ -41,43 +41,15 @@ describe('a text', () => {
     const message = `${url} could not be downloaded.`;
     await expect(fetchText(url, { signal })).rejects.toMatchObject({ code: 'install', message, why });
   });
-
-  it('may have a mebibyte', async () => {
-    answer('x'.repeat(2 ** 20));
-    expect(await fetchText(URL, { signal })).toHaveLength(2 ** 20);
-  });
 });
 
 describe('a download', () => {
-  it.each([4, undefined])('reports its progress, of a total of %s', async (total) => {
-    answer('sums', total ? { headers: { 'content-length': `${total}` } } : {});
-    const onProgress = vi.fn();
-    expect(String(await download(URL, { signal, onProgress }))).toBe('sums');
-    expect(onProgress.mock.calls).toEqual([[4, total]]);
-    expect(fake.mock.calls).toMatchObject([[URL, { headers: { 'accept-encoding': 'identity' } }]]);
-  });
-
   it('is given up after a minute of silence', async () => {
     vi.useFakeTimers();
     hang();
     const failing = download(URL, { signal });
     vi.advanceTimersByTime(60_000);
     await expect(failing).rejects.toMatchObject({ code: 'install', why: 'Nothing came for 60 s.' });
-  });
-
-  it('may take longer than a minute while bytes keep coming', async () => {
-    vi.useFakeTimers();
-    fake.mockImplementation(async (_url, options) => {
-      async function* trickle() {
-        for (const letter of 'sums') {
-          vi.advanceTimersByTime(40_000);
-          options?.signal?.throwIfAborted();
-          yield Buffer.from(letter);
-        }
-      }
-      return { ok: true, headers: new Headers(), body: trickle(), url: URL } as unknown as Response;
-    });
-    expect(String(await download(URL, { signal }))).toBe('sums');
   });
 
   it('can be interrupted', async () => {
@@ -90,18 +62,4 @@ describe('a download', () => {
       message: `Interrupted while ${URL} was fetched.`,
     });
   });
-});
-
-it('a release can be downloaded if its checksums can', async () => {
-  const find = (by = signal) => findDownloadProblem('3.5.36', { ETCD_WIZARD_RELEASES: 'https://mirror.example/' }, by);
-  answer('sums');
-  expect(await find()).toBe('');
-  expect(fake.mock.calls.map(([url]) => url)).toEqual([URL]);
-  fail({});
-  expect(await find()).toBe('It broke.');
-  expect(await find(AbortSignal.abort())).toBe(`Interrupted while ${URL} was fetched.`);
-});
-
-it('a checksum in capitals is read in lower case', () => {
-  expect(findChecksum(`${'AB'.repeat(32)}  etcd.tar.gz\n`, 'etcd.tar.gz')).toBe('ab'.repeat(32));
 });

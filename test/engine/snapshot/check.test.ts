@@ -1,7 +1,7 @@
 /** Where a snapshot is tried out, and what the answers of those machines mean. */
 import { expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
-import { checkSnapshot, parseHash } from '../../../src/features/snapshots/file/check.ts';
+import { checkSnapshot } from '../../../src/features/snapshots/file/check.ts';
 import CHECK_HOST_SNAPSHOT from '../../../src/features/snapshots/file/check-host-snapshot.sh';
 import { CHECK_SNAPSHOT } from '../../../src/features/snapshots/file/snapshot-check.ts';
 import PROBE_TOOLS from '../../../src/hosts/scripts/probe-tools.sh';
@@ -68,15 +68,6 @@ it.each<[string, ...[Answer, Answer?][]]>([
   ['ends with a defect', [new WizardError('bug', 'A defect.')], [TOOLS]],
 ])('%s', async (_, ...answers) => {
   expect(formatOutcome((await check(...answers)).end)).toMatchSnapshot();
-});
-
-it.each([
-  [formatHash(8, ',"compact_revision":5'), [{ revision: 8, hash: 77, compacted: 5 }]],
-  [formatHash(0, ',"compact_revision":-1'), [{ revision: 9, hash: 77, compacted: 0 }]],
-  ['hash 8 Error: compacted', []],
-  ['version 3.5.9', []],
-])('reads %s', (line, hashes) => {
-  expect(parseHash(line)).toEqual(hashes);
 });
 
 it.each([

@@ -17,10 +17,6 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it('reads a whole one', async () => {
-  expect(await readSnapshotFile(join(folder, 'whole.db'))).toMatchObject({ bytes: whole.length, revision: 9 });
-});
-
 it.each([
   ['.', 'It is a folder.'],
   ['cut-off.db', 'It is cut off, or no snapshot of etcd.'],

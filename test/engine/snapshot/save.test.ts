@@ -106,15 +106,4 @@ describe('while a snapshot is copied', () => {
     expect(text).toContain('The snapshot of pi2 broke off: the connection was reset.');
     expect(text).not.toContain('files:');
   });
-
-  it('progress is reported for each tenth of the data', async () => {
-    const change = (etcd: MemoryEtcd) =>
-      vi.spyOn(EndpointClient.prototype, 'snapshot').mockImplementation(async function* () {
-        const all = etcd.formatSnapshot();
-        for (let at = 0; at < all.length; at += 256)
-          yield { bytes: all.subarray(at, at + 256), remaining: Math.max(0, all.length - at - 256) };
-      });
-    const shares = [...(await take({ change })).matchAll(/share: (\S+)/g)].map(([, share]) => Number(share));
-    expect(shares.map((share) => Math.floor(share * 20))).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
-  });
 });

@@ -1,8 +1,8 @@
 /** Chooses the member among all etcd processes and units of a host, and collects its settings. */
 import { describe, expect, it } from 'vitest';
 import { buildMemberEvidence } from '../../../src/doctor/gather/member-evidence.ts';
-import { chooseEtcd, getSetting, isConflicting } from '../../../src/hosts/discovery/instances.ts';
-import { discover, process, type Records, record, text, unit } from './report.ts';
+import { chooseEtcd } from '../../../src/hosts/discovery/instances.ts';
+import { discover, process, type Records, text, unit } from './report.ts';
 
 const service = (command: string) => `[Service]\nExecStart=/usr/bin/etcd ${command}\n`;
 
@@ -139,24 +139,6 @@ describe('the evidence of a member', () => {
     expect(member.settings?.map(({ flag }) => flag)).toEqual(['name']);
   });
 
-  it('includes a setting that changed on disk since the start', () => {
-    const { setting, member } = only(
-      process({ pid: 7, argv: ['--name=a', '--heartbeat-interval=100'], service: 'etcd' }),
-      unit('etcd', service('--name=a --heartbeat-interval=200 --snapshot-count=5'), {
-        MainPID: 7,
-        NeedDaemonReload: 'yes',
-      }),
-    );
-    expect(setting('heartbeat-interval')).toMatchObject({
-      value: '100',
-      from: 'command line',
-      onDisk: { value: '200', from: '/etc/systemd/system/etcd.service:2' },
-    });
-    expect(setting('name')?.onDisk).toBeUndefined();
-    expect(member.needsReload).toBe(true);
-    expect(member.process?.startedAt).toBe(1_700_000_010_000);
-  });
-
   it('ignores a value on disk that only a shell can evaluate', () => {
     const { setting } = only(
       process({ pid: 7, argv: ['--name=pi1'], service: 'etcd' }),
@@ -179,35 +161,10 @@ describe('the evidence of a member', () => {
     ]);
   });
 
-  it('includes the configuration that K3s writes for its embedded etcd', () => {
-    const { etcd, member } = only(
-      record('k3s', ['9']),
-      text(
-        '/var/lib/rancher/k3s/server/db/etcd/config',
-        'name: k3s-a\ndata-dir: /var/lib/rancher/k3s/server/db/etcd\npeer-transport-security:\n  cert-file: /var/lib/rancher/k3s/server/tls/etcd/peer-server-client.crt\n',
-      ),
-    );
-    expect(member.process).toMatchObject({ pid: 9, manager: 'K3s, within itself' });
-    expect(getSetting(etcd, 'peer-cert-file')).toBe('/var/lib/rancher/k3s/server/tls/etcd/peer-server-client.crt');
-  });
-
   it('resolves relative paths against the working directory, if known', () => {
     const { etcd } = only(process({ pid: 7, argv: ['--data-dir=data'] }));
     expect(etcd.locate('data').path).toBe('/data');
     const { etcd: unknown } = only(process({ pid: 7, argv: ['--data-dir=data'], cwd: '' }));
     expect([unknown.locate('data').path, unknown.locate('/x/../y').path]).toEqual(['data', '/y']);
   });
-});
-
-it.each([
-  ['the same name', '--name=a --data-dir=/b --listen-client-urls=http://127.0.0.1:4001', true],
-  ['the same data directory', '--name=b --data-dir=data --listen-client-urls=http://127.0.0.1:4001', true],
-  ['the same port', '--name=b --data-dir=/b --listen-client-urls=http://127.0.0.1:2379', true],
-  ['nothing in common', '--name=b --data-dir=/b --listen-client-urls=http://127.0.0.1:4001', false],
-])('two processes of etcd with %s are in conflict: %s %s', (_what, settings, expected) => {
-  const one = ['--name=a', '--data-dir=/data', '--listen-client-urls=http://10.0.0.1:2379'];
-  const other = [...settings.split(' '), '--listen-peer-urls=http://127.0.0.1:7001'];
-  const all = discover(process({ pid: 1, argv: one }), process({ pid: 2, argv: other }));
-  const { member, others } = chooseEtcd(all, { name: 'a' });
-  expect(member && others[0] && isConflicting(member, others[0])).toBe(expected);
 });

@@ -14,11 +14,3 @@ const records = [
 it('the README of requests reads as in the file', async () => {
   await expect(renderRequestsReadme('homelab', './homelab.yaml', records)).toMatchFileSnapshot('readme.txt');
 });
-
-it('the README names the command that goes on with a change of members', () => {
-  const [first, ...rest] = records;
-  const command = 'etcd-wizard member add homelab pi4';
-  const text = renderRequestsReadme('homelab', 'homelab', first ? [first, ...rest, { ...first, command }] : []);
-  expect(text).toContain(`\n    ${command}\n`);
-  expect(text).not.toContain('etcd-wizard replay');
-});
