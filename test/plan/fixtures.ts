@@ -165,14 +165,14 @@ const healthyWorlds = new Map<string, World>();
 /** A cluster that was made by the plan itself and has been verified. Each is built once, and tests get copies. */
 export function healthyWorld(changes: Record<string, unknown> = {}): World {
   const key = serialize(changes).toString('base64');
-  const { serial, input } = healthyWorlds.get(key) ?? buildHealthyWorld(changes);
-  healthyWorlds.set(key, { serial, input });
-  const { inspect: _, ...data } = input;
-  return { serial, input: { ...structuredClone(data), inspect: inspectAll } };
+  const built = healthyWorlds.get(key) ?? buildHealthyWorld(changes);
+  healthyWorlds.set(key, built);
+  const { facts, state, observed } = built.input;
+  return { serial: built.serial, input: { ...newWorld(changes).input, ...structuredClone({ facts, state, observed }) } };
 }
 
 function buildHealthyWorld(changes: Record<string, unknown>): World {
-  const world = newWorld(structuredClone(changes));
+  const world = newWorld(changes);
   const plan = planCluster(world.input);
   carryOut(world, plan, plan.actions);
   world.input.state.bootstrappedAt = NOW;
