@@ -5,13 +5,20 @@ import { createProgram } from '../../src/commands/program.ts';
 
 const listCommands = (command: Command): Command[] => [command, ...command.commands.flatMap(listCommands)];
 
-it('is as in the file', async () => {
-  const helps = listCommands(createProgram('', async () => {})).map((command) => {
-    const parts: string[] = [];
-    command.configureOutput({ writeOut: (text) => void parts.push(text), getOutHelpWidth: () => 400 });
-    command.outputHelp();
-    // Those of the program itself, which come first.
-    return parts.join('').replace(/Global Options:\n(?: .*\n)*\n?/, '');
-  });
-  await expect(helps.join('\n')).toMatchFileSnapshot('help.txt');
-});
+function formatHelp(command: Command): string {
+  const parts: string[] = [];
+  command.configureOutput({ writeOut: (text) => void parts.push(text), getOutHelpWidth: () => 400 });
+  command.outputHelp();
+  // The program's own help has these options, and each command's own help has its summary.
+  return parts.join('').replaceAll(/^(?:Global Options|Commands):\n(?: .*\n)*\n?/gm, '');
+}
+
+const program = createProgram('', async () => {});
+
+it('the program’s help has examples and the options of all commands', () =>
+  expect(formatHelp(program)).toMatchFileSnapshot('help/etcd-wizard.txt'));
+
+it.each(program.commands.map((command) => [command.name(), command] as const))(
+  'the help of %s is as in its file',
+  (name, command) => expect(listCommands(command).map(formatHelp).join('\n')).toMatchFileSnapshot(`help/${name}.txt`),
+);

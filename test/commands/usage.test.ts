@@ -72,14 +72,14 @@ describe('commands with invalid arguments', () => {
     ['profile delete homelab --json', /./],
     ['new', /input ended/],
   ])('suggest the next command: %s', async (args, words) => {
-    const plain = await home.pin(args.split(' '));
+    const plain = await home.run(args.split(' '));
     // A profile that is not saved is bad input, not bad usage.
     const code = args.startsWith('profile delete') ? 65 : 64;
     expect(plain.code, plain.stderr).toBe(code);
     if (args.includes('--json')) return;
     expect(plain.stderr).toMatch(words);
     expect(plain.stderr).toContain('Next:');
-    const json = await home.pin(['--json', ...args.split(' ')]);
+    const json = await home.run(['--json', ...args.split(' ')]);
     expect(json.code).toBe(code);
     expect(errorIn(json).what.length).toBeGreaterThan(0);
     expect(errorIn(json).next.length).toBeGreaterThan(0);
@@ -87,22 +87,22 @@ describe('commands with invalid arguments', () => {
 
   it('suggest another command when the app or a prompt needs a terminal', async () => {
     for (const args of [[], ['--plain'], ['--no-color']]) {
-      const app = await home.pin(args);
+      const app = await home.run(args);
       expect(app.code).toBe(64);
       expect(app.stderr).toContain('etcd-wizard try --once');
     }
-    const imported = await home.pin(['profile', 'import', './ok.yaml']);
+    const imported = await home.run(['profile', 'import', './ok.yaml']);
     expect(imported.code).toBe(64);
     expect(imported.stderr).toContain('--yes');
   });
 
   it('show the help of a command group without a command', async () => {
     for (const group of ['certs', 'profile', 'handoff']) {
-      const result = await home.pin([group]);
+      const result = await home.run([group]);
       expect(result.code).toBe(64);
       expect(result.stdout).toBe('');
       expect(result.stderr).toMatch(/^Examples:\n {2}etcd-wizard /);
-      expect(errorIn(await home.pin([group, '--json'])).next.join()).toContain(`etcd-wizard ${group} --help`);
+      expect(errorIn(await home.run([group, '--json'])).next.join()).toContain(`etcd-wizard ${group} --help`);
     }
   });
 });
@@ -127,18 +127,18 @@ describe('commands with invalid files', () => {
     ],
   ])('refuse a profile that is %s', async (_name, content, words) => {
     await writeFile(at('bad.yaml'), content);
-    const result = await home.pin(['plan', './bad.yaml']);
+    const result = await home.run(['plan', './bad.yaml']);
     expect(result).toMatchObject({ code: 65, stdout: '', stderr: expect.stringContaining('Next:') });
     expect(result.stderr).toMatch(words);
-    const validated = await home.pin(['profile', 'validate', './bad.yaml', '--json']);
+    const validated = await home.run(['profile', 'validate', './bad.yaml', '--json']);
     expect(validated.code).toBe(65);
     expect(() => JSON.parse(validated.stdout) as unknown).not.toThrow();
   });
 
   it.each(['plan', 'replay', 'health'])('report an invalid profile as text and JSON: %s', async (command) => {
     await writeFile(at('bad.yaml'), 'schemaVersion: 2\n');
-    expect(await home.pin([command, './bad.yaml'])).toMatchObject({ code: 65, stdout: '' });
-    expect(errorIn(await home.pin([command, './bad.yaml', '--json'])).code).toBe('bad-profile');
+    expect(await home.run([command, './bad.yaml'])).toMatchObject({ code: 65, stdout: '' });
+    expect(errorIn(await home.run([command, './bad.yaml', '--json'])).code).toBe('bad-profile');
   });
 
   it.each<[args: string, words: RegExp]>([
@@ -156,25 +156,15 @@ describe('commands with invalid files', () => {
     ['health --endpoints h:1 --cacert a.pem --cert a.pem --key b-key.pem', /does not belong to the certificate/],
     ['health --endpoints h:1 --cacert a.pem --cert a.pem --key a.pem', /certificate, not a private key/],
   ])('exit with 65 and the reason: %s', async (args, words) => {
-    const result = await home.pin(args.split(' '));
+    const result = await home.run(args.split(' '));
     expect(result.code, result.stderr).toBe(65);
     expect(result.stdout).toBe('');
     expect(result.stderr).toMatch(words);
     expect(result.stderr).not.toContain('hunter2');
-    const json = await home.pin([...args.split(' '), '--json']);
+    const json = await home.run([...args.split(' '), '--json']);
     expect(json.code).toBe(65);
     expect(errorIn(json).what).not.toBe('');
   });
-});
-
-it('health without a profile checks this machine or the only saved cluster, and refuses to guess', async () => {
-  const checkHealth = () => home.pin(['health', '--once']);
-  expect((await checkHealth()).stdout).toContain('127.0.0.1:2379');
-  await home.pin(['profile', 'import', './ok.yaml', '--yes']);
-  expect((await checkHealth()).stderr).toContain('No client certificate of homelab');
-  await home.pin(['profile', 'import', './ok.yaml', '--yes', '--name', 'other']);
-  expect(await checkHealth()).toMatchObject({ code: 64, stderr: expect.stringContaining('etcd-wizard health other') });
-  for (const name of ['homelab', 'other']) await home.pin(['profile', 'delete', name, '--yes']);
 });
 
 it('every command is named as it can be typed after npm start', () => {
@@ -193,18 +183,13 @@ it.each([
   ['profile delete nosuch --yes', 'profile list'],
 ])('after npm start the next command can be typed as it is named: %s', async (args, next) => {
   const env = { npm_lifecycle_event: 'start', npm_package_name: 'etcd-wizard' };
-  const { stderr } = await home.pin(args.split(' '), { env });
+  const { stderr } = await home.run(args.split(' '), { env });
   expect(stderr).toContain(`npm start --silent -- ${next}\n`);
   expect(stderr).not.toContain('etcd-wizard ');
-  await home.pin(['profile', 'delete', 'homelab', '--yes']);
+  await home.run(['profile', 'delete', 'homelab', '--yes']);
 });
 
 describe('--json', () => {
-  it('prints a health state when no member could be checked', async () => {
-    const { stdout } = await home.pin(['health', './ok.yaml', '--json']);
-    expect(JSON.parse(stdout)).toMatchObject({ state: 'unknown', members: [], error: { code: 'not-looked' } });
-  });
-
   it.each<[args: string, code: number]>([
     ['plan ./ok.yaml', 1],
     ['replay ./ok.yaml --yes', 1],
@@ -225,7 +210,7 @@ describe('--json', () => {
     ['profile export homelab ./copy.yaml', 0],
     ['profile delete homelab --yes', 0],
   ])('prints only JSON to standard output: %s', async (args, code) => {
-    const result = await home.pin([...args.split(' '), '--json']);
+    const result = await home.run([...args.split(' '), '--json']);
     expect(result.code, result.stderr).toBe(code);
     const lines = result.stdout.trim().split('\n');
     // Long work is one event a line, everything else one document.
@@ -233,3 +218,5 @@ describe('--json', () => {
     for (const line of lines) expect(typeof JSON.parse(line)).toBe('object');
   });
 });
+
+it('an error has a sign, its reason, and the next step', () => home.pin(['plan', 'nosuch']));

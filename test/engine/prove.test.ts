@@ -1,21 +1,18 @@
 /** The end of a run, on members in memory. */
 import { join } from 'node:path';
-import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ConvergeOptions } from '../../src/engine/options.ts';
 import { verifyRun } from '../../src/engine/prove.ts';
 import { Link } from '../../src/health/link.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
-import { MemoryCluster } from '../support/memory-cluster.ts';
+import { FakeCluster } from '../support/fake-cluster.ts';
 import { formatOutcome, settle } from './outcome.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const { state, etcd } = cluster;
-afterEach(() => void etcd.members.splice(2));
 
 async function prepare(allowed: object, now = 0): Promise<ConvergeOptions> {
   const { profile } = await new ProfileStore(cluster.path).load(join(cluster.path, 'lab.yaml'));
-  // As the profile has them.
-  for (const [index, member] of etcd.members.entries()) member.peerUrl = `https://127.0.0.1:${2380 + index}`;
   const { signal } = new AbortController();
   return { profile, profileName: 'lab', state, emit() {}, signal, operation: { allowed }, now: () => now } as never;
 }

@@ -48,6 +48,12 @@ export class RequestHome extends Home {
     return openProfile(this, isOwn ? path : 'lab');
   }
 
+  /** Asserts that a command refuses to rewrite `./lab.yaml`, and says what to write into it. @param more lines of that profile */
+  async expectAdvice(line: string, more: string, advice: string): Promise<void> {
+    await this.load(more, { isOwn: true });
+    await this.expectRun(line, 65, ['lab.yaml is your own file, and is not changed here.', advice]);
+  }
+
   format = (value: unknown, names: Record<string, string> = {}): string =>
     formatOutcome(value, { [this.path]: '~', ...names });
 }

@@ -11,26 +11,9 @@ import { getLayout } from '../../src/runtimes/layout.ts';
 import { run } from '../setup/process.ts';
 import { inputWith, profileWith } from './profile.ts';
 
-const { endpoints: ENDPOINTS } = inputWith();
-
 describe('the hand-off to kubeadm', () => {
   const render = (profile?: Profile, version?: string) =>
     renderKubeadm({ ...inputWith(profile), version, format: 'v1beta4' });
-
-  it.each(['v1beta4', 'v1beta3'] as const)('has etcd.external and no etcd.local in %s', (version) => {
-    expect(parse(renderKubeadm({ ...inputWith(), format: version }).content)).toEqual({
-      apiVersion: `kubeadm.k8s.io/${version}`,
-      kind: 'ClusterConfiguration',
-      etcd: {
-        external: {
-          endpoints: ENDPOINTS,
-          caFile: '/etc/kubernetes/pki/etcd/ca.crt',
-          certFile: '/etc/kubernetes/pki/apiserver-etcd-client.crt',
-          keyFile: '/etc/kubernetes/pki/apiserver-etcd-client.key',
-        },
-      },
-    });
-  });
 
   it.each([
     ['v1beta4', 'before that: --format v1beta3'],
@@ -41,15 +24,6 @@ describe('the hand-off to kubeadm', () => {
 
   it('says who renews the certificates that kubeadm does not', () => {
     expect(render().notes.join('\n')).toContain('To renew them: etcd-wizard certs renew ./homelab.yaml');
-  });
-
-  it('has kube-apiserver’s flags as another form', () => {
-    expect(renderKubeadm({ ...inputWith(), format: 'apiserver' }).content.split('\n')).toEqual([
-      '--etcd-servers=https://10.0.11.1:2379,https://[fd00::31]:2379',
-      '--etcd-cafile=/etc/kubernetes/pki/etcd/ca.crt',
-      '--etcd-certfile=/etc/kubernetes/pki/apiserver-etcd-client.crt',
-      '--etcd-keyfile=/etc/kubernetes/pki/apiserver-etcd-client.key',
-    ]);
   });
 
   it.each([

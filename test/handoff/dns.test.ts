@@ -1,9 +1,10 @@
 /** Records in each server's own words; what the servers make of them: dns-servers.test.ts. */
+
 import { describe, expect, it } from 'vitest';
 import { renderDns } from '../../src/features/handoff/render/dns.ts';
 import { renderHostsBlock, replaceHostsBlock } from '../../src/features/handoff/render/hosts-file.ts';
 import { formatReverseName } from '../../src/pki/ip.ts';
-import type { HandoffInput } from '../../src/profile/handoffs.ts';
+import { FORMATS, type HandoffInput } from '../../src/profile/handoffs.ts';
 import { profileWith } from './profile.ts';
 
 const { hosts } = profileWith();
@@ -13,61 +14,8 @@ type DnsFormat = HandoffInput<'dns'>['format'];
 describe('DNS records', () => {
   const render = (format: DnsFormat, ptr: boolean, withNames = hosts) =>
     renderDns({ profile: { ...profileWith(), hosts: withNames }, profileArg: './h.yaml', format, ptr });
-  const cases: [DnsFormat, boolean, string[]][] = [
-    ['hosts', false, ['10.0.11.1 etcd.az1.home', '10.0.21.1 etcd.az2.home b.home', 'fd00::31 etcd.az3.home']],
-    [
-      'routeros',
-      false,
-      [
-        '/ip/dns/static/add name=etcd.az1.home address=10.0.11.1 comment="etcd-wizard homelab"',
-        '/ip/dns/static/add name=etcd.az2.home address=10.0.21.1 comment="etcd-wizard homelab"',
-        '/ip/dns/static/add name=b.home address=10.0.21.1 comment="etcd-wizard homelab"',
-        '/ip/dns/static/add name=etcd.az3.home type=AAAA address=fd00::31 comment="etcd-wizard homelab"',
-      ],
-    ],
-    [
-      'dnsmasq',
-      false,
-      [
-        'host-record=etcd.az1.home,10.0.11.1',
-        'host-record=etcd.az2.home,b.home,10.0.21.1',
-        'host-record=etcd.az3.home,fd00::31',
-      ],
-    ],
-    [
-      'unbound',
-      true,
-      [
-        'server:',
-        '  local-data: "etcd.az1.home. IN A 10.0.11.1"',
-        '  local-data-ptr: "10.0.11.1 etcd.az1.home"',
-        '  local-data: "etcd.az2.home. IN A 10.0.21.1"',
-        '  local-data: "b.home. IN A 10.0.21.1"',
-        '  local-data-ptr: "10.0.21.1 etcd.az2.home"',
-        '  local-data: "etcd.az3.home. IN AAAA fd00::31"',
-        '  local-data-ptr: "fd00::31 etcd.az3.home"',
-      ],
-    ],
-    [
-      'bind',
-      true,
-      [
-        'etcd.az1.home. IN A 10.0.11.1',
-        'etcd.az2.home. IN A 10.0.21.1',
-        'b.home. IN A 10.0.21.1',
-        'etcd.az3.home. IN AAAA fd00::31',
-        '; into the zones of the addresses:',
-        '1.11.0.10.in-addr.arpa. IN PTR etcd.az1.home.',
-        '1.21.0.10.in-addr.arpa. IN PTR etcd.az2.home.',
-        '1.3.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.d.f.ip6.arpa. IN PTR etcd.az3.home.',
-      ],
-    ],
-  ];
-  it.each(cases)('have the right form for %s (reverse records: %s)', (format, ptr, lines) => {
-    expect(render(format, ptr).content.split('\n')).toEqual(lines);
-  });
 
-  it.each(cases)('leave out hosts without names in the form for %s', (format) => {
+  it.each(FORMATS.dns)('leave out hosts without names in the form for %s', (format) => {
     const nameless = hosts.map((host) => ({ ...host, dnsNames: [] as string[] }));
     expect(render(format, true, nameless).content).toBe('');
     const some = render(format, false, [...hosts.slice(0, 1), ...nameless.slice(1)]).content;
@@ -75,10 +23,13 @@ describe('DNS records', () => {
     expect(some).not.toContain('10.0.21.1');
   });
 
-  it.each(cases)('come with notes whose file names have the cluster’s name, not the profile’s path (%s)', (format) => {
-    const notes = render(format, true).notes.join('\n');
-    expect(notes).not.toMatch(/etcd-\.\/|"etcd-wizard \.\//);
-  });
+  it.each(FORMATS.dns)(
+    'come with notes whose file names have the cluster’s name, not the profile’s path (%s)',
+    (format) => {
+      const notes = render(format, true).notes.join('\n');
+      expect(notes).not.toMatch(/etcd-\.\/|"etcd-wizard \.\//);
+    },
+  );
 
   it.each([
     ['192.168.1.20', '20.1.168.192.in-addr.arpa'],

@@ -27,7 +27,7 @@ beforeAll(async () => {
 let etcd: MemoryEtcd;
 let members: VerificationOptions['members'];
 beforeEach(async () => {
-  etcd = new MemoryEtcd(() => {});
+  etcd = new MemoryEtcd();
   for (const name of ['pi1', 'pi2', 'pi3']) await etcd.start(name, server);
   members = etcd.members.map(({ name, clientUrl, peerUrl }) => ({ name, clientUrl, peerUrl }));
 });

@@ -5,9 +5,9 @@ import { expect, it } from 'vitest';
 import { openKeys } from '../../src/features/snapshots/keys/open.ts';
 import { SnapshotKeys } from '../../src/features/snapshots/keys/snapshot-keys.ts';
 import { writeSnapshot } from '../etcd/database-file.ts';
-import { MemoryCluster } from '../support/memory-cluster.ts';
+import { FakeCluster } from '../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const NAME = 'lab-20261220T143005Z-r9-abababababab.db';
 const entry = (key: string, value: string) =>
   `${JSON.stringify({ key: Buffer.from(key).toString('base64'), value: Buffer.from(value).toString('base64'), mod_revision: 4, lease: '7' })}\n`;

@@ -1,5 +1,5 @@
 /** The passphrase of a new CA's key: nothing opens the key if it was mistyped. */
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { RememberedSecrets } from '../../src/ca/remembered-secrets.ts';
 import { preparePhase } from '../../src/features/certs/rotate-ca/run.ts';
 import { buildRequest } from '../../src/features/replay/run.ts';
@@ -43,73 +43,26 @@ const RUNS = {
   },
 };
 
-const CASES: [string, (string | undefined)[]][] = [
-  ['is typed twice', ['correct horse', 'correct horse']],
-  ['is mistyped', ['correct horse', 'correct hrose']],
-  ['is guessed at once', ['horse']],
-  ['is missing', [undefined]],
-];
-
-it('a new passphrase is asked for until it is certain', async () => {
-  const results: unknown[] = [];
-  for (const [command, start] of Object.entries(RUNS))
-    for (const [title, typed] of CASES) {
-      const asked: string[] = [];
-      // The app knows the old key's passphrase from an earlier run.
-      const answers = ['the old one', ...typed];
-      const person = { secret: async ({ prompt }) => answers[asked.push(prompt) - 1] } as Partial<Interaction>;
-      const interaction = new RememberedSecrets().wrap(person as Interaction);
-      await interaction.secret({ id: 'ca:lab', kind: 'ca-passphrase', prompt: 'before', retry: false });
-      const run = { interaction, signal: new AbortController().signal, emit: () => {} };
-      const result = await start(run, typed[0]).catch((error: Error) => error.message);
-      results.push([`${command}: it ${title}`, ...asked.slice(1), result]);
-    }
-  expect(results).toMatchInlineSnapshot(`
-    [
-      [
-        "certs rotate-ca: it is typed twice",
-        "New passphrase for the new CA’s key",
-        "Once more:",
-        "-----BEGIN PRIVATE KEY-----",
-      ],
-      [
-        "certs rotate-ca: it is mistyped",
-        "New passphrase for the new CA’s key",
-        "Once more:",
-        "The two passphrases differ. Nothing was written.",
-      ],
-      [
-        "certs rotate-ca: it is guessed at once",
-        "New passphrase for the new CA’s key",
-        "The new passphrase is too easy to guess. Nothing was written.",
-      ],
-      [
-        "certs rotate-ca: it is missing",
-        "New passphrase for the new CA’s key",
-        "A passphrase for the new CA’s key is needed: the old one has one.",
-      ],
-      [
-        "replay --encrypt-ca: it is typed twice",
-        "New passphrase for the CA’s key",
-        "Once more:",
-        "true",
-      ],
-      [
-        "replay --encrypt-ca: it is mistyped",
-        "New passphrase for the CA’s key",
-        "Once more:",
-        "The two passphrases differ. Nothing was written.",
-      ],
-      [
-        "replay --encrypt-ca: it is guessed at once",
-        "New passphrase for the CA’s key",
-        "The new passphrase is too easy to guess. Nothing was written.",
-      ],
-      [
-        "replay --encrypt-ca: it is missing",
-        "New passphrase for the CA’s key",
-        "A passphrase for the CA’s key is needed.",
-      ],
-    ]
-  `);
+describe.each([
+  ['certs rotate-ca', '-----BEGIN PRIVATE KEY-----'],
+  ['replay --encrypt-ca', 'true'],
+] as const)('the new passphrase of %s', (command, success) => {
+  it.each([
+    ['is typed twice', ['correct horse', 'correct horse'], success],
+    ['is not mistyped', ['correct horse', 'correct hrose'], 'The two passphrases differ. Nothing was written.'],
+    ['is not easy to guess', ['horse'], 'The new passphrase is too easy to guess. Nothing was written.'],
+    ['is needed', [undefined], 'CA’s key is needed'],
+  ])('%s', async (_, typed, expected) => {
+    const asked: string[] = [];
+    // The app knows the old key's passphrase from an earlier run.
+    const answers = ['the old one', ...typed];
+    const person = { secret: async ({ prompt }) => answers[asked.push(prompt) - 1] } as Partial<Interaction>;
+    const interaction = new RememberedSecrets().wrap(person as Interaction);
+    await interaction.secret({ id: 'ca:lab', kind: 'ca-passphrase', prompt: 'before', retry: false });
+    const run = { interaction, signal: new AbortController().signal, emit: () => {} };
+    expect(await RUNS[command](run, typed[0]).catch((error: Error) => error.message)).toContain(expected);
+    expect(asked.slice(1)).toEqual(
+      [expect.stringMatching(/^New passphrase for the /), 'Once more:'].slice(0, typed.length),
+    );
+  });
 });

@@ -5,9 +5,9 @@ import type { CommandIo } from '../../src/frontends/io.ts';
 import { openProfile } from '../../src/profile/store.ts';
 import { withCaSource } from '../../src/runner/ca-source.ts';
 import { controllerPaths } from '../../src/state/paths.ts';
-import { MemoryCluster } from '../support/memory-cluster.ts';
+import { FakeCluster } from '../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const { pi1, pi2 } = cluster.hosts;
 const environment = { HOME: cluster.path };
 const io = { environment, paths: controllerPaths(environment), secrets: {} } as Partial<CommandIo> as CommandIo;

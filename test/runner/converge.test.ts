@@ -14,9 +14,9 @@ import type { ProfileFile } from '../../src/profile/schema.ts';
 import { openProfile } from '../../src/profile/store.ts';
 import { convergeOverSsh, loadSecretFiles } from '../../src/runner/converge.ts';
 import { controllerPaths } from '../../src/state/paths.ts';
-import { MemoryCluster } from '../support/memory-cluster.ts';
+import { ADDRESSES, FakeCluster, PORTS } from '../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const environment = { HOME: cluster.path };
 const paths = controllerPaths(environment);
 const io = {
@@ -59,7 +59,7 @@ it.each([
   'a change for when it is %s, while certificates are missing: %s, is saved: %s',
   async (when, waits, isSaved) => {
     const { consumers, etcd } = await record('', waits ? { waiting: { missing: ['a'], total: 1 } } : {}, when);
-    expect({ consumers, etcd }).toEqual({ consumers: isSaved ? ['k3s'] : undefined, etcd: { token: 'lab-1' } });
+    expect([consumers, etcd?.token]).toEqual([isSaved ? ['k3s'] : undefined, 'lab-1']);
   },
 );
 
@@ -160,13 +160,13 @@ describe('the options of a run', () => {
 });
 
 it.each([
-  ['is not saved yet', 'pi2', 1, "lab --new-host 'pi2=127.0.0.1 pi2.invalid'"],
+  ['is not saved yet', 'pi2', 1, `lab --new-host 'pi2=${ADDRESSES.pi2} pi2.invalid'`],
   ['is saved already', 'pi2', 2, 'lab'],
   ['is none', undefined, 1, 'lab'],
 ])(
   'a command that prepares Vault names the host that joins only if needed: it %s',
   async (_, joining, saved, words) => {
-    const vault = `{ address: "https://127.0.0.1:${cluster.hosts.other.port}", auth: token, roles: { server: s, peer: p, client: c } }`;
+    const vault = `{ address: "https://${ADDRESSES.pi3}:${PORTS.spare}", auth: token, roles: { server: s, peer: p, client: c } }`;
     await cluster.configure(`ca: { source: vault, vault: ${vault} }`, { pi2: 'dnsNames: [pi2.invalid]' });
     for (const host of Object.values(cluster.hosts)) host.refusesLogins = true;
     const loaded = await openProfile(io, join(cluster.path, 'lab.yaml'));

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { MemoryCluster } from '../support/memory-cluster.ts';
+import { FakeCluster } from '../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 
 it('a plan that is stopped leaves its error in the log file, and one document with --json', async () => {
   for (const host of Object.values(cluster.hosts)) host.refusesLogins = true;

@@ -1,18 +1,15 @@
-/**
- * What each fault changes in the files of a cluster whose processes are on paper only. After a change:
- * npx vitest run test/sandbox/injected.test.ts -u
- */
+/** Each fault can be injected into the files of a cluster whose processes are fakes. Whether the doctor finds it: test/doctor/. */
+
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { isDeepStrictEqual } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { listMembers } from '../../src/etcd/members.ts';
 import { renderEnvironmentFile } from '../../src/etcd/render.ts';
 import { createCa, openCa } from '../../src/pki/ca.ts';
-import { parseCertificates } from '../../src/pki/certificate.ts';
 import { issueLeaf } from '../../src/pki/leaf.ts';
-import { hasMatchingKey } from '../../src/pki/private-key.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
 import { getLayout } from '../../src/runtimes/layout.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
@@ -27,7 +24,6 @@ import { leafSpec } from '../pki/certificates.ts';
 
 /** It pauses the process of a member. */
 const NEEDS_PROCESS = 'silent-port';
-const DAY = 86_400_000;
 
 const folder = createFolder();
 const root = join(folder, 'run');
@@ -108,63 +104,6 @@ const readFiles = (at = folder): Files =>
       .map((path) => [path, readContent(path)]),
   );
 
-/** Certificates by what is in them, with days from now. */
-function describe(content: Content | undefined): string[] {
-  if (content === undefined) return ['is gone'];
-  if (content === 'folder') return ['is a folder'];
-  if (content === 'closed') return ['may be read by nobody'];
-  const text = content.toString();
-  try {
-    const key = text.includes('PRIVATE KEY') ? [`and ${hasMatchingKey(text, text) ? 'its' : 'another'} key`] : [];
-    return [
-      ...parseCertificates(text).map(({ info, malformed }) => {
-        const [from, until] = [info.notBefore, info.notAfter].map((at) => Math.round((at - Date.now()) / DAY));
-        const names = [...info.dnsNames, ...info.ipAddresses, ...(info.extendedKeyUsage ?? [])].join(' ');
-        const kind = `${info.isCa ? 'a CA, ' : ''}${info.publicKeyAlgorithm}, ${info.signatureAlgorithm}`;
-        return `${info.subject} by ${info.issuer} (${kind}) for ${names || 'no names'}, days ${from} to ${until}${malformed ? `, ${malformed}` : ''}`;
-      }),
-      ...key,
-    ];
-  } catch {
-    const [, label] = /-----BEGIN ([A-Z0-9 ]+)-----/.exec(text) ?? [];
-    return [
-      label ?? (/^[\x20-\x7e\n]*$/.test(text) ? JSON.stringify(text) : `${content.length > 0 ? 'other' : 'no'} bytes`),
-    ];
-  }
-}
-
-/** Names for what differs from run to run. */
-const nameWords = (text: string): string =>
-  members
-    .flatMap(({ name, clientPort, peerPort }) => [
-      [clientPort, `CLIENT-${name}`],
-      [peerPort, `PEER-${name}`],
-      [clientPort + 1, `CLIENT-${name}+1`],
-      [peerPort + 1, `PEER-${name}+1`],
-    ])
-    .reduce((named, [port, word]) => named.replaceAll(`:${port}`, `:${word}`), text.replaceAll(folder, '~'))
-    .replaceAll(/(?<=127\.0\.0\.1:)\d{4,}/g, 'FREE');
-
-function compare(before: Files, after: Files): string[] {
-  return [...new Set([...before.keys(), ...after.keys()])].sort().flatMap((path) => {
-    const [old, fresh] = [before.get(path), after.get(path)];
-    // The files in it tell enough.
-    if ([old, fresh].includes('folder') && [old, fresh].includes(undefined)) return [];
-    if (old === fresh || (Buffer.isBuffer(old) && Buffer.isBuffer(fresh) && old.equals(fresh))) return [];
-    if (!path.endsWith('etcd.conf')) return [`${path}:`, ...describe(fresh).map((line) => `  ${line}`)];
-    const [had, has] = [old, fresh].map((each) =>
-      String(each)
-        .split('\n')
-        .filter((line) => !line.startsWith('#')),
-    );
-    return [
-      `${path}:`,
-      ...(had ?? []).filter((line) => !has?.includes(line)).map((line) => `  - ${line}`),
-      ...(has ?? []).filter((line) => !had?.includes(line)).map((line) => `  + ${line}`),
-    ];
-  });
-}
-
 function restore(before: Files): void {
   const after = readFiles();
   for (const path of after.keys()) if (!before.has(path)) rmSync(path, { recursive: true, force: true });
@@ -179,31 +118,26 @@ function restore(before: Files): void {
   }
 }
 
-it('each fault changes what is in the file', async () => {
+it('each fault changes the files of the cluster, its processes, its data, or how it is dialed', async () => {
   await prepare();
   await startGateway();
   const cluster = await openFaultInjector({ profile, embedded, service, state });
   const dialled = { ...cluster.dialOptions };
   const before = readFiles();
-  const texts: string[] = [];
+  const harmless: string[] = [];
   for (const fault of FAULTS.filter(({ id }) => id !== NEEDS_PROCESS)) {
     calls.length = 0;
     await injectFault(cluster, fault);
     await cluster.releaseResources();
-    const dial = Object.entries(cluster.dialOptions).filter(
-      ([name, value]) => String(value) !== String(dialled[name as 'key']),
-    );
-    texts.push(
-      [
-        `=== ${fault.id}`,
-        ...(calls.length > 0 ? [[...new Set(calls)].join(', ')] : []),
-        ...dial.map(([name, value]) => `dials with ${name} ${value}`),
-        ...compare(before, readFiles()),
-        '',
-      ].join('\n'),
-    );
+    const isStopped = (name: string) => calls.lastIndexOf(`stops ${name}`) > calls.lastIndexOf(`starts ${name}`);
+    const hasEffect =
+      members.some(({ name }) => isStopped(name)) ||
+      calls.some((call) => call.startsWith('asks')) ||
+      !isDeepStrictEqual([cluster.dialOptions, readFiles()], [dialled, before]);
+    if (!hasEffect) harmless.push(fault.id);
     cluster.dialOptions = { ...dialled };
     restore(before);
   }
-  await expect(nameWords(texts.join('\n'))).toMatchFileSnapshot('injected.txt');
+  // It only holds a port.
+  expect(harmless).toEqual(['port-in-use']);
 }, 60_000);

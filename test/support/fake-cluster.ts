@@ -1,9 +1,11 @@
-/** Hosts in memory whose etcd begins and ends with their service: whole runs change them as they change real ones. */
+/** The fake cluster `lab`: hosts in memory behind real SSH servers, an etcd in memory, and a home that knows them. */
+
 import { randomInt } from 'node:crypto';
-import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll } from 'vitest';
+import { afterAll, beforeAll, beforeEach, vi } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { groupBy } from '../../src/base/group.ts';
 import { SWITCH_SCRIPT } from '../../src/engine/apply/archive.ts';
 import SEND_SCRIPT from '../../src/engine/apply/archive-send.sh';
@@ -18,78 +20,131 @@ import {
 } from '../../src/etcd/release.ts';
 import DISK_SCRIPT from '../../src/hosts/scripts/disk.sh';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
+import { ClusterState } from '../../src/state/cluster.ts';
+import { makeAuthority } from '../health/cluster.ts';
+import type { EtcdTls } from '../health/servers.ts';
+import { leafSpec } from '../pki/certificates.ts';
 import { listFacts } from './fake-facts.ts';
-import { HostedHome } from './hosted-home.ts';
+import { Home } from './home.ts';
 import { MemoryEtcd } from './memory-etcd.ts';
-import type { Answer, MemoryHost, Request } from './memory-host.ts';
+import { type Answer, MemoryHost, type Request } from './memory-host.ts';
 
 const NAMES = ['pi1', 'pi2', 'pi3', 'pi4'] as const;
-type Name = (typeof NAMES)[number];
+export type Name = (typeof NAMES)[number];
 
 /** Nowhere installed: a snapshot is tried out on this machine if it has the same etcd. */
 const VERSION = '3.9.1';
 const CONF = '/etc/etcd/etcd.conf';
-/** Other test files run at the same time: each has addresses of its own, all on loopback. */
+/** Other workers run tests at the same time: each has addresses of its own, all on loopback. Transcripts show 10.0.11.N. */
 const NETWORK = `127.${randomInt(1, 255)}.${randomInt(255)}`;
-const ADDRESSES = Object.fromEntries(NAMES.map((name, index) => [name, `${NETWORK}.${index + 1}`])) as Record<
+export const ADDRESSES = Object.fromEntries(NAMES.map((name, index) => [name, `${NETWORK}.${index + 1}`])) as Record<
   Name,
   string
 >;
+const [ssh = 0, client = 0, peer = 0, spare = 0] = await findFreePorts(4);
+/** The same on each host. Transcripts show SSH, 2379, 2380 and 2390. */
+export const PORTS = { ssh, client, peer, spare };
+
+/**
+ * What each test finds.
+ * - `empty`: the saved profile `lab`, and hosts on which nothing has run yet.
+ * - `built`: those hosts after `replay lab`. Their scripts start and stop members, as on real hosts.
+ * - `serving`: `./lab.yaml`, a CA, clients, and members that answer. The hosts are blank, and the test sets their answers.
+ */
+type Start = 'empty' | 'built' | 'serving';
+
+interface Options {
+  /** Default: pi1 and pi2 if they are `serving`, else pi1 to pi3. */
+  members?: readonly Name[];
+  /** Common names of the clients of a `serving` cluster. Default: root. */
+  clients?: readonly string[];
+}
+
+/** Whole runs by name: command lines, and what happens between them. A text that a function returns is part of the transcript. */
+export type Runs = (cluster: FakeCluster) => Record<string, readonly (string | (() => unknown))[]>;
+
+/** Part of the script that starts or restarts a member, for `failures` and `interrupt`. */
+export const START = 'exec systemctl "$1"';
 
 /** All that runs can change. */
-export interface Moment {
-  /** Copy of the home. */
-  folder: string;
+interface Moment {
+  /** Files and folders of the home. */
+  home: readonly { path: string; mode: number; bytes: Buffer | undefined }[];
   files: ReadonlyMap<Name, MemoryHost['files']>;
   members: MemoryEtcd['members'];
   data: ReadonlySet<Name>;
   running: readonly Name[];
 }
 
-export class FakeCluster extends HostedHome<Name> {
-  protected override readonly kinds = /^(?:[✓✗] (?:done|failed) +|([✓…] \w+ +|))(.*)/;
+/** By members. Quick tests share their modules, so a worker builds each cluster once. */
+const built = new Map<string, Moment>();
+
+export class FakeCluster extends Home {
+  protected override readonly kinds = /^(?:[✓✗] (?:done|failed) +|([✓…] \w+ +|Reading |))(.*)/;
+  readonly hosts = Object.fromEntries(NAMES.map((name) => [name, new MemoryHost()])) as Record<Name, MemoryHost>;
   readonly etcd = new MemoryEtcd((member, call) => this.#note(member, call));
+  readonly state = new ClusterState(join(this.path, '.local/state/etcd-wizard'), 'lab');
+  /** The CA of a `serving` cluster. */
+  authority: Awaited<ReturnType<typeof makeAuthority>> | undefined;
   /** Versions of etcd's package. */
   readonly installed = new Map<Name, string>();
   candidate = VERSION;
   /** Hosts with a member’s data. */
   readonly data = new Set<Name>();
-  /** What happens to members one after another. */
-  readonly #order: { name: string; text: string; calls: number }[] = [];
   /** Parts of scripts that fail, once, by host. */
   readonly failures = new Map<Name, string>();
-  readonly #profile = join(this.path, '.config/etcd-wizard/profiles/lab.yaml');
+  /** What happens to members one after another. */
+  readonly #order: { name: string; text: string; calls: number }[] = [];
+  readonly #members: readonly Name[];
+  readonly #profile: string;
+  /** The certificate of `serving` members, whose hosts have no files. */
+  #pair: EtcdTls | undefined;
   #interruption: { name: Name; part: string; controller: AbortController } | undefined;
-  /** For another setting. */
-  freePort = 0;
-  #ports = { clientPort: 0, peerPort: 0 };
+  #empty: Moment | undefined;
+  #checkpoint: Moment | undefined;
 
-  constructor() {
-    super(NAMES, ADDRESSES);
-    this.words.set(NETWORK, '10.0.11');
+  constructor(start: Start, { members, clients = ['root'] }: Options = {}) {
+    super();
+    this.#members = members ?? NAMES.slice(0, start === 'serving' ? 2 : 3);
+    this.#profile = join(this.path, start === 'serving' ? 'lab.yaml' : '.config/etcd-wizard/profiles/lab.yaml');
+    this.words.set(`${NETWORK}.`, '10.0.11.').set(`${ssh}`, 'SSH');
+    this.words.set(`${client}`, '2379').set(`${peer}`, '2380').set(`${spare}`, '2390');
+    // The first command loads every module.
+    vi.setConfig({ testTimeout: 60_000, hookTimeout: 120_000 });
     beforeAll(async () => {
-      const [clientPort = 0, peerPort = 0, freePort = 0] = await findFreePorts(3);
-      this.freePort = freePort;
-      this.#ports = { clientPort, peerPort };
-      this.words.set(`${clientPort}`, '2379').set(`${peerPort}`, '2380').set(`${freePort}`, '2390');
-      for (const name of NAMES) {
-        const host = this.hosts[name];
-        host.network = Object.values(ADDRESSES);
-        host.answer = (request) => this.#answer(name, request);
-      }
-      this.refresh();
-      await this.configure();
+      for (const name of NAMES) await this.hosts[name].start(ADDRESSES[name], ssh);
+      if (this.#members.length > 0) await this.configure();
+      this.#empty = await this.#keep();
+      this.#checkpoint = this.#empty;
+      if (start === 'serving') await this.#seed(clients);
+      if (start === 'built') await this.#build();
+      await this.#return(this.#checkpoint);
     });
-    afterAll(() => this.etcd.stop());
+    beforeEach(() => this.#return(this.#checkpoint));
+    afterAll(() => Promise.all([this.etcd.stop(), ...NAMES.map((name) => this.hosts[name].stop())]));
   }
 
-  /** Adds a host to the profile. */
-  addHost = (name: Name): Promise<void> => this.edit(/^etcd:/m, `${this.#describe(name)}etcd:`);
+  /**
+   * Writes the profile.
+   * @param more its other sections, as YAML @param fields more of each host, as YAML
+   */
+  async configure(more = '', fields: Partial<Record<Name, string>> = {}, members = this.#members): Promise<void> {
+    const hosts = members.map((name) => ({ name, ...describeHost(name), ...parse(`{ ${fields[name] ?? ''} }`) }));
+    const { etcd, ...sections } = parse(more) ?? {};
+    const ports = { clientPort: client, peerPort: peer };
+    const profile = { schemaVersion: 1, name: 'lab', hosts, etcd: { ...ports, ...etcd }, ...sections };
+    await mkdir(dirname(this.#profile), { recursive: true, mode: 0o700 });
+    await writeFile(this.#profile, stringify(profile));
+  }
 
   /** Edits the profile. */
   async edit(from: RegExp, to: string): Promise<void> {
     await writeFile(this.#profile, (await readFile(this.#profile, 'utf8')).replace(from, to));
   }
+
+  /** Adds a host to the profile. */
+  addHost = (name: Name): Promise<void> =>
+    this.edit(/^etcd:/m, `  - ${JSON.stringify({ name, ...describeHost(name) })}\netcd:`);
 
   /** A host that was installed anew. */
   async lose(name: Name): Promise<void> {
@@ -99,13 +154,49 @@ export class FakeCluster extends HostedHome<Name> {
     this.#report(name);
   }
 
-  /** Keeps the present state of the home, the hosts and the cluster. */
-  async keep(): Promise<Moment> {
-    const folder = await mkdtemp(join(tmpdir(), 'etcd-wizard-kept-'));
-    afterAll(() => rm(folder, { recursive: true, force: true }));
-    await cp(this.path, folder, { recursive: true });
+  /** Each test begins with the present state of the home, the hosts and the cluster. */
+  async checkpoint(): Promise<void> {
+    this.#checkpoint = await this.#keep();
+  }
+
+  /** Goes back to hosts on which nothing has run. */
+  wipe = (): Promise<void> => this.#return(this.#empty);
+
+  /** Starts a member without the help of its host. @param pair absent: without TLS */
+  serve = (name: Name, pair?: EtcdTls): Promise<number> =>
+    this.etcd.start(name, pair, { host: ADDRESSES[name], port: client, peerPort: peer });
+
+  async #seed(clients: readonly string[]): Promise<void> {
+    const authority = await makeAuthority();
+    this.authority = authority;
+    for (const anchor of ['client', 'peer'] as const)
+      await this.state.saveCa(anchor, { certificatePem: authority.caPem });
+    for (const commonName of clients) {
+      const leaf = await authority.issue({ role: 'client', commonName });
+      await this.state.clients.save({ ...leaf, spec: leafSpec({ ...leaf.spec, id: `client/${commonName}` }) });
+    }
+    const server = await authority.issue({ role: 'server', ipAddresses: Object.values(ADDRESSES) });
+    this.#pair = { cert: server.certificatePem, key: server.keyPem };
+    await this.checkpoint();
+  }
+
+  async #build(): Promise<void> {
+    const key = this.#members.join();
+    if (!built.has(key)) {
+      await this.wipe();
+      await this.expectRun('replay lab --accept-new-host-keys --yes', 0, 'lab is healthy');
+      built.set(key, await this.#keep());
+    }
+    this.#checkpoint = built.get(key);
+  }
+
+  async #keep(): Promise<Moment> {
+    const home = (await readdir(this.path, { recursive: true })).sort().map(async (path) => {
+      const stats = await stat(join(this.path, path));
+      return { path, mode: stats.mode, bytes: stats.isFile() ? await readFile(join(this.path, path)) : undefined };
+    });
     return {
-      folder,
+      home: await Promise.all(home),
       files: new Map(NAMES.map((name) => [name, structuredClone(this.hosts[name].files)])),
       members: structuredClone(this.etcd.members),
       data: new Set(this.data),
@@ -113,24 +204,28 @@ export class FakeCluster extends HostedHome<Name> {
     };
   }
 
-  async return({ folder, files, members, data, running }: Moment): Promise<void> {
-    await this.etcd.stop();
-    this.#order.length = 0;
-    for (const name of await readdir(this.path)) await rm(join(this.path, name), { recursive: true });
-    await cp(folder, this.path, { recursive: true });
-    this.etcd.members = structuredClone(members);
-    this.etcd.leader = 1n;
-    this.etcd.keys.clear();
-    this.installed.clear();
-    this.failures.clear();
+  async #return(moment: Moment | undefined): Promise<void> {
+    if (moment === undefined) throw new Error('The fake cluster starts in beforeAll.');
+    this.clear();
+    for (const { path, mode, bytes } of moment.home)
+      if (bytes) writeFileSync(join(this.path, path), bytes, { mode });
+      else mkdirSync(join(this.path, path), { mode });
+    await this.etcd.reset();
+    for (const each of [this.installed, this.failures, this.data]) each.clear();
     this.candidate = VERSION;
-    this.data.clear();
-    for (const name of data) this.data.add(name);
+    for (const name of moment.data) this.data.add(name);
     for (const name of NAMES) {
-      this.hosts[name].files.clear();
-      for (const [path, file] of structuredClone(files.get(name) ?? [])) this.hosts[name].files.set(path, file);
-      if (running.includes(name)) await this.#start(name);
-      this.#report(name);
+      const host = this.hosts[name];
+      for (const each of [host.files, host.names, host.routes]) each.clear();
+      for (const [path, file] of structuredClone(moment.files.get(name) ?? [])) host.files.set(path, file);
+      Object.assign(host, { records: [], refusesLogins: false, network: Object.values(ADDRESSES) });
+      host.answer = this.#pair ? () => ({}) : (request) => this.#answer(name, request);
+    }
+    if (this.#pair) for (const name of this.#members) await this.serve(name, this.#pair);
+    else {
+      this.etcd.members = structuredClone(moment.members);
+      for (const name of moment.running) await this.#start(name);
+      this.refresh();
     }
     this.takeChanges();
   }
@@ -174,18 +269,6 @@ export class FakeCluster extends HostedHome<Name> {
         .replaceAll(/DATE[ T]\d\d:\d\d/g, 'MOMENT')
     );
   }
-
-  /** Saves the profile `lab`. */
-  async configure(members: readonly Name[] = ['pi1', 'pi2', 'pi3'], more = ''): Promise<void> {
-    const { clientPort, peerPort } = this.#ports;
-    const etcd = `etcd: { clientPort: ${clientPort}, peerPort: ${peerPort} }\n`;
-    const hosts = members.map((name) => this.#describe(name)).join('');
-    await mkdir(dirname(this.#profile), { recursive: true, mode: 0o700 });
-    await writeFile(this.#profile, `schemaVersion: 1\nname: lab\nhosts:\n${hosts}${etcd}${more}\n`);
-  }
-
-  #describe = (name: Name): string =>
-    `  - { name: ${name}, address: ${ADDRESSES[name]}, ssh: { user: root, port: ${this.hosts[name].port} } }\n`;
 
   /** What scripts do, by a part of each. */
   readonly #scripts: readonly (readonly [part: string, run: (name: Name, args: string[]) => unknown])[] = [
@@ -349,3 +432,6 @@ export class FakeCluster extends HostedHome<Name> {
     });
   }
 }
+
+/** The address and the login of a host, as a profile has them. */
+export const describeHost = (name: Name) => ({ address: ADDRESSES[name], ssh: { user: 'root', port: ssh } });

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { runCommandLine } from '../../src/cli.ts';
 import { guardEnvironment, must, type Result, type RunOptions, run } from '../setup/process.ts';
-import { formatTranscript } from './transcript.ts';
+import { formatTranscript, HOST_MESSAGES, nameValues, sortByHost } from './transcript.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -20,12 +20,23 @@ export interface CommandOptions extends RunOptions {
   isTyped?: boolean;
 }
 
+/** Types these lines at a terminal. */
+export const typing = (...lines: string[]): CommandOptions => ({ isTyped: true, input: `${lines.join('\n')}\n` });
+
 /** One command at a time: the working directory and the environment belong to the process. */
 let previous: Promise<unknown> = Promise.resolve();
 
 /** A home for this test file, removed afterwards. Commands run in this process: starting a new one takes longer than most commands. */
 export class Home {
   readonly path = mkdtempSync(join(tmpdir(), 'etcd-wizard-cli-'));
+  /** Shown for what differs from run to run. */
+  readonly words = new Map([[this.path, '~']]);
+  /** What the last `show` changed outside this home. */
+  lastChanges = '';
+  /** Messages of hosts that work at the same time: what is before the name, and the rest. */
+  protected readonly kinds: RegExp = HOST_MESSAGES;
+  /** Where a command changes something. */
+  protected readonly place: string = 'on the hosts';
 
   constructor() {
     afterAll(() => rmSync(this.path, { recursive: true, force: true }));
@@ -53,6 +64,49 @@ export class Home {
     const result = await this.run(args, options);
     expect.soft(formatTranscript(args, result, this.path)).toMatchSnapshot();
     return result;
+  }
+
+  /** @returns a transcript: the command line, its output, its changes and its exit code */
+  async show(line: string, options: CommandOptions = {}): Promise<string> {
+    const words = line.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", '')) ?? [];
+    const { code, stdout, stderr } = await this.run(words, options);
+    this.lastChanges = this.nameWords(this.takeChanges().join(''));
+    const parts = Object.entries({
+      output: stdout,
+      messages: sortByHost(stderr, this.kinds),
+      [this.place]: this.lastChanges,
+    });
+    const shown = parts.map(([name, text]) => (text === '' ? '' : `--- ${name}\n${text}`)).join('');
+    return this.nameWords(`$ etcd-wizard ${line}\n${shown}--- exit ${code}\n`);
+  }
+
+  /**
+   * Runs a command line, and asserts its exit code and parts of its transcript. Line breaks and indentation do not count.
+   * @returns the transcript, without the command line
+   */
+  async expectRun(
+    line: string,
+    exitCode: number,
+    parts: string | readonly string[],
+    options: CommandOptions = {},
+  ): Promise<string> {
+    const shown = await this.show(line, options);
+    const result = shown.slice(shown.indexOf('\n') + 1);
+    const flatten = (text: string) => text.replaceAll(/\s+/g, ' ');
+    const missing = [parts].flat().filter((part) => !flatten(result).includes(flatten(part)));
+    const code = Number(/--- exit (\d+)\n$/.exec(shown)?.[1]);
+    expect({ code, missing }, shown).toEqual({ code: exitCode, missing: [] });
+    return result;
+  }
+
+  /** @returns the text with names for what differs from run to run */
+  nameWords(text: string): string {
+    return nameValues([...this.words].reduce((named, [word, name]) => named.replaceAll(word, name), text));
+  }
+
+  /** @returns lines for what changed outside this home since the last call */
+  protected takeChanges(): string[] {
+    return [];
   }
 
   async #runHere(args: readonly string[], options: CommandOptions): Promise<Result> {

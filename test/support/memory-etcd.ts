@@ -36,21 +36,30 @@ export class MemoryEtcd {
   isCrammed = false;
   /** So many questions it was asked. */
   calls = 0;
+  /** Is called after each call that changes something. */
+  onChange: ((member: string, call: string) => void) | undefined;
   #compacted = 0;
   #lastId = 0n;
   readonly #report: (member: string, call: string) => void;
 
   /** @param report gets each call that changes something */
-  constructor(report: (member: string, call: string) => void) {
-    this.#report = report;
+  constructor(report: (member: string, call: string) => void = () => {}) {
+    this.#report = (member, call) => {
+      report(member, call);
+      this.onChange?.(member, call);
+    };
   }
 
-  /** Starts a member of its own list, at a free port. @param pair absent: without TLS */
-  async start(name: string, pair?: EtcdTls): Promise<number> {
-    const running = await this.#serve(name, pair);
+  /**
+   * Starts a member of its own list.
+   * @param pair absent: without TLS @param at absent: a free port of 127.0.0.1
+   */
+  async start(name: string, pair?: EtcdTls, at?: { host: string; port: number; peerPort: number }): Promise<number> {
+    const running = await this.#serve(name, pair, at);
     const { port } = running;
+    const origin = `${at && !pair ? 'http' : 'https'}://${at?.host ?? '127.0.0.1'}`;
     this.#running.set(name, [running]);
-    this.#add(name, `https://127.0.0.1:${port + 1}`, `https://127.0.0.1:${port}`);
+    this.#add(name, `${origin}:${at?.peerPort ?? port + 1}`, `${origin}:${port}`);
     return port;
   }
 
@@ -77,13 +86,14 @@ export class MemoryEtcd {
     );
   }
 
-  /** As after the start of all members. */
-  reset(): void {
-    Object.assign(this, { revision: 9, leader: 1n, isFull: false, isCrammed: false });
+  /** Stops all members, and forgets them and their data. */
+  async reset(): Promise<void> {
+    await this.stop();
+    Object.assign(this, { members: [], revision: 9, leader: 1n, isFull: false, isCrammed: false, onChange: undefined });
     this.#compacted = 0;
+    this.#lastId = 0n;
     this.keys.clear();
     this.#revisions.clear();
-    for (const member of this.members) Object.assign(member, { size: MIB, used: MIB, isDown: false, isLearner: false });
   }
 
   async halt(name: string): Promise<void> {
@@ -101,7 +111,7 @@ export class MemoryEtcd {
   stop = (): Promise<unknown> => Promise.all([...this.#running.keys()].map((name) => this.halt(name)));
 
   #add(name: string, peerUrl: string, clientUrl = '', isLearner = false): void {
-    this.#lastId += 1n;
+    this.#lastId = BigInt(Math.max(Number(this.#lastId), ...this.members.map(({ id }) => Number(id)))) + 1n;
     this.members.push({
       id: this.#lastId,
       name,

@@ -1,7 +1,7 @@
 /** Hosts that exist in memory only, behind a real SSH server on loopback: commands of the product reach them as they reach others. */
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import { type AddressInfo, connect } from 'node:net';
+import { type AddressInfo, connect, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import ssh2, { type ServerChannel } from 'ssh2';
 import { extract } from 'tar-stream';
@@ -58,6 +58,8 @@ export class MemoryHost {
   refusesLogins = false;
   readonly #server = new ssh2.Server({ hostKeys: [HOST_KEY] }, (client) => {
     client.on('error', () => undefined);
+    // Nagle's algorithm would hold most answers back for 40 ms.
+    (client as unknown as Pick<Socket, 'setNoDelay'>).setNoDelay(true);
     client.on('authentication', (context) => (this.refusesLogins ? context.reject() : context.accept()));
     client.on('session', (accept) => {
       accept().on('exec', (open, _refuse, { command }) => void this.#run(open(), command));
@@ -66,7 +68,7 @@ export class MemoryHost {
       const isNear = this.network.includes(destIP);
       const port = isNear ? destPort : this.routes.get(`${destIP}:${destPort}`);
       if (port === undefined) return refuse();
-      const socket = connect(port, isNear ? destIP : '127.0.0.1').on('error', refuse);
+      const socket = connect({ port, host: isNear ? destIP : '127.0.0.1', noDelay: true }).on('error', refuse);
       socket.on('connect', () => {
         const channel = accept();
         socket

@@ -38,11 +38,11 @@ export const HOST_MESSAGES = /^(✓ (?:connected )?|Reading |)(.*)/;
 export function sortByHost(text: string, kinds = HOST_MESSAGES): string {
   const kindOf = (message: string) => {
     const [, kind, rest = ''] = kinds.exec(message) ?? [];
-    const [, colon] = /^(?:pi\d|127\.0\.0\.\d)(: |)/.exec(rest) ?? [];
+    const [, colon] = /^(?:pi\d|127(?:\.\d+){3})(: |)/.exec(rest) ?? [];
     return colon === undefined ? undefined : `${kind}|${colon}`;
   };
   const messages = text.split(/\n(?! )/);
-  const nameOf = (message: string) => /pi\d|127\.0\.0\.\d/.exec(message)?.[0] ?? '';
+  const nameOf = (message: string) => /pi\d|127(?:\.\d+){3}/.exec(message)?.[0] ?? '';
   for (let from = 0, to = 0; from < messages.length; from = to) {
     const kind = kindOf(messages[from] ?? '');
     while (to < messages.length && kindOf(messages[to] ?? '') === kind) to += 1;

@@ -9,10 +9,10 @@ import type { AppCluster } from '../../../src/commands/try/start.ts';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
 import { getFix } from '../../../src/features/replay/requested-fix.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { ADDRESSES, FakeCluster, PORTS } from '../../support/fake-cluster.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const open = (variables?: Record<string, string>, tried?: AppCluster) =>
   createDoctorServices(fakeIo(cluster.path, variables), new RememberedSecrets(), () => tried);
 const { signal } = new AbortController();
@@ -77,13 +77,13 @@ it('still has a next step for a log without a fault', async () => {
 it('names typed endpoints in the title, and has no run that fixes them', async () => {
   const { ca: cacert, cert, key } = cluster.state.clients.paths('root');
   const [first, second] = cluster.etcd.members.map(({ clientUrl }) => clientUrl);
-  const ssh = `root@127.0.0.1:${cluster.hosts.pi1.port} root@127.0.0.1:${cluster.hosts.pi2.port}`;
+  const ssh = `root@${ADDRESSES.pi1}:${PORTS.ssh} root@${ADDRESSES.pi2}:${PORTS.ssh}`;
   cluster.etcd.isFull = true;
   const target = { endpoints: `${first}, ${second},`, cacert, cert, key, ssh };
   const report = await open().diagnose(target, CAUTIOUS, () => {}, signal);
   expect([report.fix, report.opens, report.inspection?.evidence.door]).toEqual([undefined, undefined, 'endpoints']);
   expect(outline(report).replaceAll(/--endpoints=.* --key=\S+/g, 'FLAGS')).toMatchInlineSnapshot(`
-    "127.0.0.1:ETCD-pi1, 127.0.0.1:ETCD-pi2: quota-exceeded (proved)
+    "10.0.11.1:2379, 10.0.11.2:2379: quota-exceeded (proved)
     The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (read-only)
       etcdctl FLAGS endpoint status -w json
     The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (makes changes)

@@ -7,11 +7,11 @@ import { createAppServices } from '../../../src/commands/app/services.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { plainServer } from '../../health/servers.ts';
 import { process as etcdProcess, record } from '../../hosts/discovery/report.ts';
+import { ADDRESSES, FakeCluster } from '../../support/fake-cluster.ts';
 import { listFacts } from '../../support/fake-facts.ts';
-import { HostedHome } from '../../support/hosted-home.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
-const home = new HostedHome(['pi1']);
+const home = new FakeCluster('serving', { members: [], clients: [] });
 const { pi1 } = home.hosts;
 const environment = { HOME: home.path, PATH: process.env.PATH };
 const io = { environment, paths: controllerPaths(environment), secrets: {} };
@@ -55,7 +55,7 @@ it('names its system, what is in the way, and the addresses that others can reac
   const shown: string[] = [];
   for (const [name, { more = [], without = [] }] of Object.entries(CASES)) {
     pi1.records = [...FACTS.filter(({ key }) => !without.includes(key)), ...more];
-    const host = { name: 'pi1', address: '10.0.11.1', ssh: { host: '127.0.0.1', port: pi1.port, user: 'root' } };
+    const host = { name: 'pi1', address: '10.0.11.1', ssh: { host: ADDRESSES.pi1, port: pi1.port, user: 'root' } };
     const found = await probeHost(io, host, questions, new AbortController().signal);
     const lines = Object.entries(found).map(([field, value]) => `${field}: ${JSON.stringify(value)}`);
     shown.push(`=== ${name}`, ...lines, '');
@@ -101,7 +101,7 @@ async function relay() {
   const sockets: Socket[] = [];
   const server = await plainServer((socket) => {
     sockets.push(socket);
-    pipeline(socket, connect(pi1.port, '127.0.0.1'), socket, () => socket.destroy());
+    pipeline(socket, connect(pi1.port, ADDRESSES.pi1), socket, () => socket.destroy());
   });
   onTestFinished(async () => void (await server.close()));
   return { port: server.port, sockets };

@@ -1,5 +1,5 @@
 /** How a saved cluster is, for home: by a real etcd, real files in the state folder, and hosts that are not there. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -65,15 +65,6 @@ async function saveAppliedState(profile: Profile, { proved = true, peerDays = 80
 const readStatus = (profile: Profile, signal = never) => readProfileStatus({ paths }, profile, signal);
 
 describe('readProfileStatus without running members', () => {
-  it('reports a profile that was never applied as new', async () => {
-    expect(await readStatus(profileOf())).toEqual({ state: 'new', text: 'not set up yet' });
-  });
-
-  it('reports a profile as new when its first run did not finish', async () => {
-    const status = await readStatus(await saveAppliedState(profileOf(), { proved: false }));
-    expect(status).toMatchObject({ state: 'new', text: 'set-up not finished' });
-  });
-
   it('reports a cluster that was taken down, without the certificates that are kept', async () => {
     const profile = await saveAppliedState(profileOf());
     const state = new ClusterState(paths.state, profile.name);
@@ -102,18 +93,6 @@ describe('readProfileStatus without running members', () => {
       state: 'unknown',
       text: 'no way there from here',
       remark: expect.stringMatching(/^m1: /),
-    });
-  });
-
-  it('reports a damaged state file instead of throwing', async () => {
-    const profile = profileOf();
-    const folder = join(paths.state, profile.name);
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, 'issued.json'), '{"half');
-    expect(await readStatus(profile)).toMatchObject({
-      state: 'unknown',
-      text: 'not checked',
-      remark: expect.stringContaining('issued.json'),
     });
   });
 

@@ -7,11 +7,11 @@ import { acceptTypedAddress } from '../../../src/commands/app/typed-address.ts';
 import type { Interaction } from '../../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
 import type { WizardDraft } from '../../../src/wizard/types.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 import { FakeVault } from '../../support/fake-vault.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const at = (name: string) => join(cluster.path, name);
 const open = () => createAppServices(fakeIo(cluster.path));
 const { signal } = new AbortController();

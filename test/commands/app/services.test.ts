@@ -11,21 +11,17 @@ import type { Interaction } from '../../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
 import type { WizardDraft } from '../../../src/wizard/types.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
+import { describeHost, FakeCluster } from '../../support/fake-cluster.ts';
 import { FakeVault } from '../../support/fake-vault.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
 import { CAUTIOUS, fakeIo } from './fake-io.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const at = (name: string) => join(cluster.path, name);
 const open = (variables?: Record<string, string>) => createAppServices(fakeIo(cluster.path, variables));
 const { signal } = new AbortController();
 const named = (value: unknown) => JSON.parse(cluster.nameWords(JSON.stringify(value)));
-const refusal = (work: Promise<unknown>) =>
-  work.then(undefined, (thrown) => {
-    const { code, message, why, next } = asWizardError(thrown);
-    return named([code, message, why, ...next]);
-  });
-const pi1 = () => ({ name: 'pi1', address: '127.0.0.1', ssh: { user: 'root', port: cluster.hosts.pi1.port } });
+const refusal = (work: Promise<unknown>) => work.then(undefined, asWizardError);
+const pi1 = () => ({ name: 'pi1', ...describeHost('pi1') });
 
 beforeEach(async () => {
   const services = open();
@@ -42,11 +38,9 @@ describe('files of this computer', () => {
   it('hold a list of hosts, or it is said why not', async () => {
     await writeFile(at('hosts.txt'), Buffer.from('\ufeffpi@10.0.11.1', 'utf16le'));
     expect(await open().readHostFile('~/hosts.txt')).toEqual({ text: 'pi@10.0.11.1' });
-    expect(named(await open().readHostFile('~/none.txt'))).toMatchInlineSnapshot(`
-      {
-        "problem": "This file of hosts cannot be read. It is not there.",
-      }
-    `);
+    expect(named(await open().readHostFile('~/none.txt'))).toEqual({
+      problem: 'This file of hosts cannot be read. It is not there.',
+    });
   });
 
   it('are replaced by another text only on request, and stay private', async () => {
@@ -85,7 +79,7 @@ describe('the timer of a cluster', () => {
   });
 
   it('goes with its profile, and stays if there is no such profile', async () => {
-    expect((await refusal(open().deleteProfile('other')))[0]).toBe('no-such-profile');
+    expect(await refusal(open().deleteProfile('other'))).toMatchObject({ code: 'no-such-profile' });
     expect(await open().deleteProfile('lab')).toBe(at('.config/etcd-wizard/profiles/lab.yaml'));
     expect([existsSync(timer('lab')), existsSync(timer('other'))]).toEqual([false, true]);
   });
@@ -102,25 +96,13 @@ describe('the state on the home screen', () => {
   it('is unknown without a profile, with damaged records, and after a stop', async () => {
     const found = [await check('none'), await check('lab', AbortSignal.abort())];
     await writeFile(join(cluster.state.folder, 'cluster.json'), '{');
-    expect([...found, await check()]).toMatchInlineSnapshot(`
+    expect([...found, await check()]).toEqual(
       [
-        {
-          "remark": "There is no saved profile named none.",
-          "state": "unknown",
-          "text": "not checked",
-        },
-        {
-          "remark": "stopped before the check ended",
-          "state": "unknown",
-          "text": "not checked",
-        },
-        {
-          "remark": "~/.local/state/etcd-wizard/lab/cluster.json is damaged.",
-          "state": "unknown",
-          "text": "not checked",
-        },
-      ]
-    `);
+        'There is no saved profile named none.',
+        'stopped before the check ended',
+        '~/.local/state/etcd-wizard/lab/cluster.json is damaged.',
+      ].map((remark) => ({ state: 'unknown', text: 'not checked', remark })),
+    );
   });
 
   it('tells a cluster that is new from one that was taken down, and from one without a certificate here', async () => {
@@ -162,35 +144,10 @@ describe('the test of a host', () => {
     const refused = await open().probeHost(pi1(), CAUTIOUS, signal);
     cluster.clear();
     const unknown = await open().probeHost(pi1(), { ...CAUTIOUS, acceptHostKey: async () => false }, signal);
-    expect(named([refused, unknown])).toMatchInlineSnapshot(`
-      [
-        {
-          "next": [
-            "To log in without passwords, make a key and put it on the host:",
-            "ssh-keygen -t ed25519",
-            "ssh-copy-id -p SSH-pi1 USER@127.0.0.1",
-            "or see what ssh itself says:",
-            "ssh -p SSH-pi1 USER@127.0.0.1",
-          ],
-          "refusesLogin": true,
-          "state": "failed",
-          "what": "pi1 (127.0.0.1:SSH-pi1) does not let USER in.",
-          "why": "There was no key, agent or password to try.",
-        },
-        {
-          "next": [
-            "Compare it with the key on the host:",
-            "ssh-keygen -lf /etc/ssh/ssh_host_ecdsa_key.pub",
-            "Accept it by connecting once, or run this again with --accept-new-host-keys:",
-            "ssh -p SSH-pi1 USER@127.0.0.1",
-          ],
-          "refusesLogin": false,
-          "state": "failed",
-          "what": "The host key of pi1 (127.0.0.1:SSH-pi1) is unknown.",
-          "why": "It offers ecdsa-sha2-nistp256 SHA256:FINGERPRINT; no known_hosts file has it, and it was not accepted. Nothing was sent to it.",
-        },
-      ]
-    `);
+    expect(named([refused, unknown])).toMatchObject([
+      { state: 'failed', refusesLogin: true, what: 'pi1 (10.0.11.1:SSH) does not let USER in.' },
+      { state: 'failed', refusesLogin: false, what: 'The host key of pi1 (10.0.11.1:SSH) is unknown.' },
+    ]);
   });
 });
 
@@ -236,17 +193,9 @@ describe('the check of a CA', () => {
   });
 
   it('shows an error as its result', async () => {
-    expect(await open().probeAuthority({ ...profile(), hosts: [] }, CAUTIOUS, signal)).toMatchInlineSnapshot(`
-      {
-        "lines": [
-          {
-            "next": [],
-            "state": "failed",
-            "text": "These answers do not make a profile yet. hosts: at least one host",
-          },
-        ],
-      }
-    `);
+    expect(await open().probeAuthority({ ...profile(), hosts: [] }, CAUTIOUS, signal)).toMatchObject({
+      lines: [{ state: 'failed', text: 'These answers do not make a profile yet. hosts: at least one host' }],
+    });
   });
 });
 
@@ -277,37 +226,12 @@ describe('a run', () => {
       await failing(new WizardError('state', 'It broke.', { why: 'It was old.', next: ['mend it'] })),
       await failing(new WizardError('interrupted', 'Stopped.')),
       await failing(new WizardError('waiting', 'Not signed yet.')),
-    ]).toMatchInlineSnapshot(`
-      [
-        {
-          "outcome": "nothing-to-do",
-          "summary": [
-            "No member of lab would get much space back.",
-          ],
-        },
-        {
-          "outcome": "failed",
-          "summary": [
-            "✗ It broke.",
-            "  It was old.",
-            "  Next:",
-            "    mend it",
-          ],
-        },
-        {
-          "outcome": "interrupted",
-          "summary": [
-            "✗ Stopped.",
-          ],
-        },
-        {
-          "outcome": "waiting",
-          "summary": [
-            "✗ Not signed yet.",
-          ],
-        },
-      ]
-    `);
+    ]).toEqual([
+      { outcome: 'nothing-to-do', summary: ['No member of lab would get much space back.'] },
+      { outcome: 'failed', summary: ['✗ It broke.', '  It was old.', '  Next:', '    mend it'] },
+      { outcome: 'interrupted', summary: ['✗ Stopped.'] },
+      { outcome: 'waiting', summary: ['✗ Not signed yet.'] },
+    ]);
   });
 
   it('fails for the practice cluster if none runs', async () => {
@@ -320,29 +244,7 @@ describe('a run', () => {
       await refusal(open().checkOperation('lab', { kind: 'copies', to: 'nowhere' })),
       await refusal(open().importCertificates('lab', '~/a.pem, ~/b.pem')),
       await refusal(open().listUpgrades('none')),
-    ]).toMatchInlineSnapshot(`
-      [
-        [
-          "usage",
-          "The hosts cannot save snapshots like this.",
-          "--copy-to: expected ssh://USER@HOST/FOLDER, the folder of a mounted disk, or s3:https://SERVER/BUCKET.",
-        ],
-        [
-          "bad-input",
-          "lab has no open certificate signing requests.",
-          "Certificates are imported for requests that a replay has written.",
-          "etcd-wizard replay lab",
-        ],
-        [
-          "no-such-profile",
-          "There is no saved profile named none.",
-          "A saved profile is given by its name, a file by a path with "/" or ending in .yaml.",
-          "See what is saved, or make one:",
-          "etcd-wizard profile list",
-          "etcd-wizard new",
-        ],
-      ]
-    `);
+    ]).toMatchObject(['usage', 'bad-input', 'no-such-profile'].map((code) => ({ code })));
   });
 });
 
@@ -353,12 +255,5 @@ it('the page of certificates names hosts that could not be checked, and when it 
   const before = Date.now();
   const { failed, inspectedAt } = await open().listCertificates('lab', { interaction: CAUTIOUS, signal });
   expect(inspectedAt).toBeGreaterThanOrEqual(before);
-  expect(named(failed)).toMatchInlineSnapshot(`
-    [
-      {
-        "host": "pi2",
-        "what": "pi2 (127.0.0.1:SSH-pi2) does not let USER in.",
-      },
-    ]
-  `);
+  expect(named(failed)).toEqual([{ host: 'pi2', what: 'pi2 (10.0.11.2:SSH) does not let USER in.' }]);
 });

@@ -14,7 +14,7 @@ beforeEach(async () => {
 const LINE = 'rejected connection from 10.0.11.1: password=hunter2 remote error: tls: bad certificate';
 
 it('doctor --bundle writes a tar archive (0600) without secrets, and still prints the diagnosis', async () => {
-  const result = await home.pin(['doctor', '--explain', LINE, '--bundle', 'b.tgz']);
+  const result = await home.run(['doctor', '--explain', LINE, '--bundle', 'b.tgz']);
   expect(result.code, result.stderr).toBe(5);
   expect(result.stderr).toContain('Written to b.tgz');
   expect((await stat(at('b.tgz'))).mode & 0o777).toBe(0o600);
@@ -32,7 +32,7 @@ it('doctor --bundle writes a tar archive (0600) without secrets, and still print
 });
 
 it('doctor --bundle refuses to replace a file, before it diagnoses anything', async () => {
-  const result = await home.pin(['doctor', '--explain', LINE, '--bundle', 'mine']);
+  const result = await home.run(['doctor', '--explain', LINE, '--bundle', 'mine']);
   expect(result.code).toBe(65);
   expect(result.stdout).toBe('');
   expect(result.stderr).toContain('is there already');
@@ -40,13 +40,13 @@ it('doctor --bundle refuses to replace a file, before it diagnoses anything', as
 });
 
 it('doctor --bundle reports a path that cannot be written', async () => {
-  const result = await home.pin(['doctor', '--explain', LINE, '--bundle', 'mine/b.tgz']);
+  const result = await home.run(['doctor', '--explain', LINE, '--bundle', 'mine/b.tgz']);
   expect(result.code).toBe(1);
   expect(result.stderr).toContain('mine/b.tgz');
 });
 
 it('doctor --bundle refuses --fix, before it diagnoses anything', async () => {
-  const result = await home.pin(['doctor', 'homelab', '--fix', '--bundle', 'b2.tgz']);
+  const result = await home.run(['doctor', 'homelab', '--fix', '--bundle', 'b2.tgz']);
   expect(result.code).toBe(64);
   expect(result.stderr).toContain('Either --fix or --bundle');
 });

@@ -5,7 +5,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { Home } from '../../support/home.ts';
 
 const home = new Home();
-const doctor = (...lines: string[]) => home.pin(['doctor', '--plain'], { input: `${lines.join('\n')}\n` });
+const doctor = (...lines: string[]) => home.run(['doctor', '--plain'], { input: `${lines.join('\n')}\n` });
 
 beforeAll(async () => {
   const ssh = { host: '127.0.0.9', port: 1 };

@@ -2,29 +2,21 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { createAppServices } from '../../../src/commands/app/services.ts';
 import type { Finding } from '../../../src/doctor/types.ts';
-import { ClusterState } from '../../../src/state/cluster.ts';
-import { FakeCluster, type Moment } from '../../support/fake-cluster.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 import type { CommandOptions } from '../../support/home.ts';
 import { CAUTIOUS, fakeIo } from '../app/fake-io.ts';
 
-const cluster = new FakeCluster();
-const state = new ClusterState(join(cluster.path, '.local/state/etcd-wizard'), 'lab');
+const cluster = new FakeCluster('built');
+const { state } = cluster;
 const run = (line: string, options: CommandOptions = {}) => cluster.run(line.split(' '), options);
 const forgetHealthy = () => rm(join(state.folder, 'last-healthy.json'), { force: true });
 const stop = async () => {
   await cluster.etcd.halt('pi2');
   cluster.refresh();
 };
-
-let built: Moment;
-beforeAll(async () => {
-  await run('replay lab --accept-new-host-keys --yes');
-  built = await cluster.keep();
-}, 120_000);
-beforeEach(() => cluster.return(built));
 
 describe('for a profile', () => {
   it('remembers a cluster without findings, and no other', async () => {
@@ -60,7 +52,6 @@ describe('for a profile', () => {
     cluster.clear('.local/state/etcd-wizard/lab/clients');
     cluster.hosts.pi3.refusesLogins = true;
     const { stdout, stderr } = await run('doctor lab --plain --verbose', { isTyped: true });
-    cluster.hosts.pi3.refusesLogins = false;
     const logins = cluster.nameWords(stderr).match(/^. pi\d {2}SSH.*/gm);
     expect(logins?.sort()).toEqual(['✓ pi1  SSH', '✓ pi2  SSH', expect.stringMatching(/^✗ pi3 {2}SSH: \S/)]);
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain(

@@ -50,9 +50,9 @@ describe('new --save-only', () => {
 
   it('saves a valid profile from YAML answers, in which flags override the file', async () => {
     const args = ['new', '--answers', 'lab.yaml', '--save-only', '--validity-days', '90', '--install', 'present'];
-    const made = await home.pin(args);
+    const made = await home.run(args);
     expect(made).toMatchObject({ code: 0, stdout: `Saved ${saved('lab')}\n` });
-    const shown = JSON.parse((await home.pin(['profile', 'show', 'lab', '--json'])).stdout);
+    const shown = JSON.parse((await home.run(['profile', 'show', 'lab', '--json'])).stdout);
     expect(shown).toMatchObject({
       hosts: [
         { name: 'pi1', address: '10.0.11.1', ssh: { user: 'pi' } },
@@ -62,22 +62,22 @@ describe('new --save-only', () => {
       etcd: { install: 'present' },
       certificates: { validityDays: 90, clients: [{ commonName: 'root' }, { commonName: 'k3s' }] },
     });
-    expect((await home.pin(['profile', 'validate', 'lab'])).code).toBe(0);
+    expect((await home.run(['profile', 'validate', 'lab'])).code).toBe(0);
   });
 
   it('reads JSON from standard input, prints JSON, and refuses a name that is in use', async () => {
     const args = ['new', '--answers', '-', '--save-only', '--json'];
     const input = await readFile(at('lab.json'));
-    const made = await home.pin(args, { input });
+    const made = await home.run(args, { input });
     expect(made).toMatchObject({ code: 0, stderr: '' });
     expect(JSON.parse(made.stdout)).toEqual({ name: 'jason', path: saved('jason') });
-    const again = await home.pin(args, { input });
+    const again = await home.run(args, { input });
     expect(again.code).toBe(65);
     expect(JSON.parse(again.stdout).error.why).toContain('already a saved cluster named jason');
   });
 
   it('saves a profile from flags alone, and prints the wizard’s warnings', async () => {
-    const made = await home.pin([
+    const made = await home.run([
       'new',
       '--save-only',
       '--name',
@@ -99,18 +99,18 @@ describe('new --save-only', () => {
 
 it('new recreates a profile from the answers that profile export writes', async () => {
   const file = at('again.yaml');
-  expect((await home.pin(['new', '--answers', 'lab.yaml', '--save-only'])).code).toBe(0);
-  expect((await home.pin(['profile', 'export', 'lab', file, '--answers'])).code).toBe(0);
-  const made = await home.pin(['new', '--answers', file, '--name', 'again', '--save-only']);
+  expect((await home.run(['new', '--answers', 'lab.yaml', '--save-only'])).code).toBe(0);
+  expect((await home.run(['profile', 'export', 'lab', file, '--answers'])).code).toBe(0);
+  const made = await home.run(['new', '--answers', file, '--name', 'again', '--save-only']);
   expect(made.code, made.stderr).toBe(0);
-  const text = async (name: string) => (await home.pin(['profile', 'show', name])).stdout.replace(/^#.*$/gm, '');
+  const text = async (name: string) => (await home.run(['profile', 'show', name])).stdout.replace(/^#.*$/gm, '');
   expect((await text('again')).replace('name: again', 'name: lab')).toBe(await text('lab'));
-  expect((await home.pin(['profile', 'export', 'lab', '--answers', '--json'])).stdout).toMatch(/^\{"text":"# Answers/);
+  expect((await home.run(['profile', 'export', 'lab', '--answers', '--json'])).stdout).toMatch(/^\{"text":"# Answers/);
 });
 
 describe('new with invalid answers', () => {
   it('lists all invalid answers at once, exits with 65, and saves nothing', async () => {
-    const result = await home.pin(['new', '--answers', 'wrong.yaml', '--save-only', '--clients', 'x']);
+    const result = await home.run(['new', '--answers', 'wrong.yaml', '--save-only', '--clients', 'x']);
     expect(result.code).toBe(65);
     for (const words of [
       'wrong.yaml: 4 answers are not valid.',
@@ -144,7 +144,7 @@ describe('new with invalid answers', () => {
       'A question is open.\n  vaultPlainHttp: not answered.',
     ],
   ])('refuses %j with exit code %d', async (args, code, words) => {
-    const result = await home.pin(['new', ...args]);
+    const result = await home.run(['new', ...args]);
     expect({ code: result.code, stdout: result.stdout }).toEqual({ code, stdout: '' });
     expect(result.stderr).toContain(words);
     expect(result.stderr).not.toContain('geheim');
@@ -155,7 +155,7 @@ describe('new with invalid answers', () => {
 it('new --yes saves the profile, starts the replay, and prints its error', async () => {
   const hosts = [{ name: 'far', address: '10.0.11.1', ssh: { host: '127.0.0.9', port: 1 } }];
   const input = JSON.stringify({ name: 'far', hosts });
-  const result = await home.pin(['new', '--answers', '-', '--yes', '--json'], { input });
+  const result = await home.run(['new', '--answers', '-', '--yes', '--json'], { input });
   expect(result.code).toBe(1);
   const lines = result.stdout
     .trim()
@@ -166,7 +166,7 @@ it('new --yes saves the profile, starts the replay, and prints its error', async
 });
 
 it('new --help prints examples first, and a flag for each question', async () => {
-  const { stdout } = await home.pin(['new', '--help']);
+  const { stdout } = await home.run(['new', '--help']);
   for (const { id } of ANSWERABLE_QUESTIONS) expect(stdout).toMatch(new RegExp(`^ {2}--${toFlagName(id)} <`, 'm'));
   expect(stdout).toMatch(/^Examples:\n {2}etcd-wizard new\n/);
 });
@@ -175,14 +175,14 @@ it('new keeps names that look like numbers', async () => {
   const hosts = ['1.1', '1.10', '007']
     .map((zone, index) => `  - { address: 10.0.2.${index + 1}, zone: ${zone} }\n`)
     .join('');
-  const made = await home.pin(['new', '--answers', '-', '--save-only'], { input: `name: zones\nhosts:\n${hosts}` });
+  const made = await home.run(['new', '--answers', '-', '--save-only'], { input: `name: zones\nhosts:\n${hosts}` });
   expect(made, made.stderr).toMatchObject({ code: 0 });
-  const shown = JSON.parse((await home.pin(['profile', 'show', 'zones', '--json'])).stdout);
+  const shown = JSON.parse((await home.run(['profile', 'show', 'zones', '--json'])).stdout);
   expect(shown.hosts.map(({ zone }: { zone: string }) => zone)).toEqual(['1.1', '1.10', '007']);
 });
 
 it('new reads no more of its input than answers need', async () => {
-  const refused = await home.pin(['new', '--answers', '-', '--save-only'], { input: '# long\n'.repeat(1_000_000) });
+  const refused = await home.run(['new', '--answers', '-', '--save-only'], { input: '# long\n'.repeat(1_000_000) });
   expect(refused).toMatchObject({
     code: 65,
     stderr: expect.stringMatching(/^✗ Standard input is too large for answers\.\n {2}At most \d+ kB are read\.$/m),
@@ -191,6 +191,6 @@ it('new reads no more of its input than answers need', async () => {
 
 it('new names a profile that is given as answers', async () => {
   const input = 'schemaVersion: 1\nname: a\nhosts: [{ name: a, address: 10.0.0.1 }]\n';
-  const refused = await home.pin(['new', '--answers', '-', '--save-only'], { input });
+  const refused = await home.run(['new', '--answers', '-', '--save-only'], { input });
   expect(refused).toMatchObject({ code: 65, stderr: expect.stringContaining('Standard input is a profile') });
 });

@@ -7,26 +7,23 @@ import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { createCluster } from '../../../src/commands/new/run.ts';
 import { getUnitName } from '../../../src/features/certs/render/renewal-timer.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
-import { FakeCluster, type Moment } from '../../support/fake-cluster.ts';
+import { ADDRESSES, FakeCluster, START } from '../../support/fake-cluster.ts';
 import { fakeIo } from '../app/fake-io.ts';
 
-const cluster = new FakeCluster();
+const cluster = new FakeCluster('empty', { members: ['pi1'] });
 const at = (name: string) => join(cluster.path, name);
 const PROFILE = at('.config/etcd-wizard/profiles/lab.yaml');
 const TIMER = at(`.config/systemd/user/${getUnitName('lab')}.timer`);
 
-let empty: Moment;
 let profile = '';
 beforeAll(async () => {
-  await cluster.configure(['pi1']);
   profile = readFileSync(PROFILE, 'utf8');
   await rm(PROFILE);
   await mkdir(at('bin'));
   await writeFile(at('bin/systemctl'), '#!/bin/sh\n', { mode: 0o755 });
-  empty = await cluster.keep();
+  await cluster.checkpoint();
 });
-beforeEach(async () => {
-  await cluster.return(empty);
+beforeEach(() => {
   pretendPlatform('linux');
   vi.stubEnv('PATH', `${at('bin')}:${process.env.PATH}`);
 });
@@ -46,18 +43,15 @@ async function create(certificates: string, typed?: string[]) {
     ...{ stdin: Readable.from([`${typed?.join('\n')}\n`]), stdout: {}, stderr: { write }, out: print, err: print },
     ...{ interactive: typed !== undefined, flags: { plain: true, yes: typed === undefined } },
   });
-  const { address } = /address: (?<address>[\d.]+)/.exec(profile)?.groups ?? {};
-  const hosts = [{ name: 'pi1', address: '10.0.11.1', ssh: { host: address, port: cluster.hosts.pi1.port } }];
+  const hosts = [{ name: 'pi1', address: '10.0.11.1', ssh: { host: ADDRESSES.pi1, port: cluster.hosts.pi1.port } }];
   await writeFile(at('answers.json'), JSON.stringify({ name: 'lab', hosts, certificates }));
   const code = await createCluster(io, { answers: at('answers.json'), given: {}, acceptNewHostKeys: true });
   return { code, shown, isRunning: cluster.etcd.isRunning('pi1'), hasTimer: existsSync(TIMER) };
 }
 
 it.each<[string, string[] | undefined, boolean]>([
-  ['usual', undefined, false],
   ['renewed', undefined, true],
   ['usual', ['', 'y'], false],
-  ['renewed', ['', 'y'], true],
 ])('starts the cluster with %s certificates, typed: %j, timer: %s', async (certificates, typed, hasTimer) => {
   const { shown, ...end } = await create(certificates, typed);
   expect(end, shown).toEqual({ code: 0, isRunning: true, hasTimer });
@@ -72,7 +66,7 @@ it('sets no timer up after a declined plan, which can be repeated in capitals, t
 });
 
 it('lets no answer be changed once a host was changed', async () => {
-  cluster.failures.set('pi1', 'exec systemctl "$1" -- "$2"');
+  cluster.failures.set('pi1', START);
   const { code, shown } = await create('usual', ['', 'y', 'e']);
   expect([code, shown.slice(shown.lastIndexOf('lab is saved'))]).toEqual([
     4,

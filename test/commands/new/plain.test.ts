@@ -1,12 +1,14 @@
 /** `new` at a terminal that cannot move its cursor: from answers to the first run, whose host refuses the login. */
+
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { ADDRESSES, FakeCluster } from '../../support/fake-cluster.ts';
 import { listFacts } from '../../support/fake-facts.ts';
 import { FakeVault } from '../../support/fake-vault.ts';
-import { HostedHome } from '../../support/hosted-home.ts';
+import { typing } from '../../support/home.ts';
 
-const home = new HostedHome(['pi1']);
+const home = new FakeCluster('serving', { members: [], clients: [] });
 const vault = new FakeVault();
 
 beforeAll(async () => {
@@ -16,46 +18,48 @@ beforeAll(async () => {
 afterAll(vault.stop);
 beforeEach(() => {
   home.hosts.pi1.refusesLogins = true;
-  home.clear();
   vault.reset();
 });
 
 const answer = (answers: object) => {
-  const ssh = { user: 'root', host: '127.0.0.1', port: home.hosts.pi1.port };
-  const hosts = [{ name: 'pi1', address: '10.0.11.1', ssh }];
+  const ssh = { user: 'root', host: ADDRESSES.pi1, port: home.hosts.pi1.port };
+  const hosts = [{ name: 'pi1', address: '10.0.21.1', ssh }];
   return writeFile(join(home.path, 'answers.json'), JSON.stringify({ name: 'garage', hosts, ...answers }));
 };
 
-const create = (options: string, ...lines: string[]) =>
-  home.show(`new --answers answers.json --accept-new-host-keys ${options}`.trim(), {
-    ...{ isTyped: true, input: `${lines.join('\n')}\n` },
+const create = (options: string, lines: string[], code: number, ...parts: string[]) =>
+  home.expectRun(`new --answers answers.json --accept-new-host-keys ${options}`, code, parts, {
+    ...typing(...lines),
     env: { VAULT_ADDR: vault.address, VAULT_TOKEN: 'root' },
   });
 
-it('lets the user repeat a run that failed, and change an answer', async () => {
+it('lets the user leave, repeat a run that failed, and change an answer', async () => {
   await answer({});
-  const shown = [
-    await create('', 'q'),
-    await create('', '', 'r', 'e', '1', 'attic', '', ''),
-    await home.show('profile list'),
-  ];
-  await expect(shown.join('\n')).toMatchFileSnapshot('plain.txt');
+  await create('', ['q'], 0, 'Step 7 of 7: Review', 'Your answers are kept: etcd-wizard new continues with them.');
+  await create(
+    '',
+    ['', 'r', 'e', '1', 'attic', '', ''],
+    1,
+    'These answers replace the unfinished wizard.',
+    'garage is saved. To go on at any time: etcd-wizard replay garage r to retry, e to change an answer, Enter to quit> r',
+    'attic is saved.',
+  );
+  await home.expectRun('profile list', 0, 'attic 1 host, external garage 1 host, external');
 });
 
 it('sets Vault up before the first run, or says how to do it later', async () => {
   await answer({ caSource: 'vault', vaultAddress: vault.address, vaultPlainHttp: true, vaultReady: 'prepare' });
-  const shown = [await create('', '', 'n')];
+  await create('', ['', 'n'], 0, 'Set up Vault now?', 'When you are ready: etcd-wizard vault prepare garage');
   home.clear('.config');
   vault.rights.set('', ['read']);
-  shown.push(await create('', '', 'y'));
+  await create('', ['', 'y'], 1, 'Your token (VAULT_TOKEN) lacks rights in Vault.');
   home.clear('.config');
   vault.rights.clear();
-  shown.push(await create('', '', 'y', 'y', 'n'));
+  await create('', ['', 'y', 'y', 'n'], 0, '✓ AppRole garage-root for root', 'Check the hosts and show the plan now?');
   home.clear('.config');
-  shown.push(await create('', '', 'y', 'y'), await create('--name attic --yes'));
-  // Without the review and the steps, which other tests show.
-  const text = shown.join('\n').replaceAll(/^New cluster\n(?:.*\n)*?.*q to leave> $|^\+ (?:.+\n)+\n/gm, '');
-  await expect(text).toMatchFileSnapshot('plain-vault.txt');
+  // The run gets as far as the login, so it has kept --accept-new-host-keys.
+  await create('', ['', 'y', 'y'], 1, 'Nothing to do: everything is there.', 'does not let USER in.');
+  await create('--name attic --yes', [], 64, 'attic is saved; its Vault has to be set up before the first run.');
 });
 
 it('tests each host as soon as it is typed, and asks for another user only at a terminal', async () => {
@@ -66,12 +70,12 @@ it('tests each host as soon as it is typed, and asks for another user only at a 
   });
   await answer({});
   // This accepts the key of the host.
-  await create('--yes');
+  await create('--yes', [], 1, 'does not let USER in.');
   const edit = async (isTyped: boolean, ...lines: string[]) => {
     home.clear('.config/etcd-wizard/profiles');
     const state = { version: 1, answered: ['name'], typed: {}, current: 'hosts' };
     const hosts = [
-      { name: 'pi1', address: '10.0.11.1', dnsNames: [], ssh: { user: 'root', host: '127.0.0.1', port: pi1.port } },
+      { name: 'pi1', address: '10.0.21.1', dnsNames: [], ssh: { user: 'root', host: ADDRESSES.pi1, port: pi1.port } },
     ];
     const draft = JSON.stringify({ ...state, answers: { name: 'garage', hosts } });
     await writeFile(join(home.path, '.local/state/etcd-wizard/wizard-draft.json'), draft);

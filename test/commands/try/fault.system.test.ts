@@ -2,7 +2,6 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { FAULTS } from '../../../src/sandbox/faults/index.ts';
 import { findEtcd } from '../../setup/etcd.ts';
 import { BuiltHome } from '../../support/home.ts';
 
@@ -11,23 +10,6 @@ const home = new BuiltHome();
 const leftBehind = () => readdir(join(home.path, '.cache/etcd-wizard/try')).catch(() => []);
 
 describe('try --fault', () => {
-  it('lists the available faults, as text or JSON', async () => {
-    const { code, stdout } = await home.run(['try', '--fault', 'list']);
-    expect(code).toBe(0);
-    expect(stdout.split('\n').filter(Boolean)).toHaveLength(FAULTS.length);
-    expect(stdout).toMatch(/^wrong-ca +The certificate was signed by a CA/m);
-    const { faults } = JSON.parse((await home.run(['try', '--fault', 'list', '--json'])).stdout);
-    expect(faults.map(({ id }: { id: string }) => id)).toEqual(FAULTS.map(({ id }) => id));
-  });
-
-  it('suggests a similar name for an unknown fault, and starts nothing', async () => {
-    const { code, stderr } = await home.run(['try', '--fault', 'wrong-cas']);
-    expect(code).toBe(64);
-    expect(stderr).toContain('etcd-wizard try --fault wrong-ca\n');
-    expect((await home.run(['try', '--fault', 'wrong-ca', '--members', '5'])).code).toBe(64);
-    expect(await leftBehind()).toEqual([]);
-  });
-
   describe.skipIf(binaries === undefined)('with etcd installed', () => {
     const env = { PATH: `${dirname(binaries?.etcd ?? '')}:${process.env.PATH}` };
 

@@ -10,9 +10,9 @@ import type { RunEvent } from '../../../src/plan/events.ts';
 import { findFault } from '../../../src/sandbox/faults/index.ts';
 import { EmbeddedService } from '../../../src/sandbox/supervisor.ts';
 import { CAUTIOUS, fakeIo } from '../app/fake-io.ts';
-import { FakeMembers } from './fake-members.ts';
+import { PracticeHome } from './practice-home.ts';
 
-const home = new FakeMembers();
+const home = new PracticeHome();
 const DOWN = 'member-down';
 
 /** The user presses Ctrl-C when it is offered. @param input typed at a terminal instead */

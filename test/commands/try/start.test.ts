@@ -15,7 +15,7 @@ it.each(['try --once', 'try --fault wrong-ca --once', 'try --fault wrong-ca --js
   '%s points to WSL on Windows',
   async (line) => {
     pretendPlatform('win32');
-    const { stdout, stderr } = await home.pin(line.split(' '), { env: { XDG_CACHE_HOME: home.path } });
+    const { stdout, stderr } = await home.run(line.split(' '), { env: { XDG_CACHE_HOME: home.path } });
     expect(stdout + stderr).toContain('wsl --install');
   },
 );

@@ -24,7 +24,7 @@ let etcd: MemoryEtcd;
 let client: EndpointClient;
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'copy-'));
-  etcd = new MemoryEtcd(() => {});
+  etcd = new MemoryEtcd();
   client = new EndpointClient(`https://127.0.0.1:${await etcd.start('pi1', server)}`, credentials);
 });
 afterEach(async () => {

@@ -8,7 +8,7 @@ import { inspectSnapshotFile, readSnapshotFile } from '../../../src/features/sna
 import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
 let folder: string;
-const whole = new MemoryEtcd(() => {}).formatSnapshot();
+const whole = new MemoryEtcd().formatSnapshot();
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'snapshot-'));
   writeFileSync(join(folder, 'whole.db'), whole);

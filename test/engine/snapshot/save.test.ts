@@ -25,7 +25,7 @@ interface Given {
 }
 
 async function take({ hash, change, signal = new AbortController().signal }: Given) {
-  const etcd = new MemoryEtcd(() => undefined);
+  const etcd = new MemoryEtcd();
   onTestFinished(async () => void (await etcd.stop()));
   const hosts = [];
   for (const [index, name] of ['pi1', 'pi2'].entries())

@@ -1,143 +1,273 @@
 /** `adopt` of a cluster on hosts in memory: what it says, and the profile that it saves. */
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { KEYS } from '../../../src/ca/vault/host-renewal.ts';
+import { createAppServices } from '../../../src/commands/app/services.ts';
 import { RENEWAL } from '../../../src/etcd/host-timers.ts';
 import { LOGIN_FILE } from '../../../src/features/certs/host-renewal/plan.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
+import { CAUTIOUS, fakeIo } from '../../commands/app/fake-io.ts';
 import { makeAuthority } from '../../health/cluster.ts';
-import { ForeignCluster } from './foreign-cluster.ts';
+import { ADDRESSES, FakeCluster, type Name, PORTS } from '../../support/fake-cluster.ts';
+import { typing } from '../../support/home.ts';
+import { KUBEADM_PKI, loginOf, runByUnit, runInPod } from './foreign-members.ts';
 
-const cluster = new ForeignCluster();
+const cluster = new FakeCluster('empty', { members: [] });
 const { pi1, pi2 } = cluster.hosts;
-const SSL = '/etc/etcd/ssl';
-const LISTED = { '127.0.0.2': 'pi2', '127.0.0.1': 'pi1' };
+const ADOPT = `adopt ${loginOf('pi1')} --accept-new-host-keys`;
 
-it('finds the other member in the cluster’s list, and names what a replay would change', async () => {
-  cluster.start('pi1', { flags: ['--heartbeat-interval=200', '--auto-compaction-retention=8'] });
-  cluster.start('pi2', { flags: ['--heartbeat-interval=300', '--auto-compaction-retention=8'] });
-  await cluster.serve(LISTED);
-  const shown = [
-    await cluster.adopt(),
-    await cluster.showProfile('etcd'),
-    await cluster.adopt('--name etcd'),
-    await cluster.adopt('--name other --json'),
-  ];
-  await expect(shown.join('\n')).toMatchFileSnapshot('run-plain.txt');
-});
+const adopt = (options: string, code: number, ...parts: string[]) =>
+  cluster.expectRun(`${ADOPT} ${options}`, code, parts);
+const readProfile = (name: string) => readFile(join(cluster.path, `.config/etcd-wizard/profiles/${name}.yaml`), 'utf8');
+const parseProfile = async (name = 'etcd') => parse(cluster.nameWords(await readProfile(name)));
 
-it('keeps the place of a member that does not serve, unless only its host cannot be read', async () => {
-  cluster.start('pi1');
-  const port = await cluster.serve(LISTED);
-  const shown = [await cluster.adopt('--name failed'), await cluster.adopt('--name failed-json --json')];
-  pi1.routes.set(`127.0.0.2:${port}`, port);
-  shown.push(await cluster.adopt('--name serving'));
-  pi2.refusesLogins = true;
-  shown.push(await cluster.adopt('--name refused'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('run-failed.txt');
-});
+async function start(name: Name, ...flags: string[]): Promise<void> {
+  runByUnit(cluster, name, flags);
+  await cluster.serve(name);
+}
 
-it('refuses hosts of two clusters, members that are elsewhere, and a cluster without a quorum', async () => {
-  cluster.start('pi1');
-  cluster.start('pi2');
-  const shown = [await cluster.adopt()];
-  await cluster.serve({ '127.0.0.1': 'pi1' });
-  shown.push(await cluster.show(`adopt ${cluster.login('pi1')} ${cluster.login('pi2')} --accept-new-host-keys`));
-  await cluster.serve({ '127.0.0.1': '' });
-  shown.push(await cluster.adopt());
-  await cluster.serve(LISTED);
-  pi1.records = pi1.records.filter(({ key }) => key !== 'ip');
-  shown.push(
-    await cluster.adopt(),
-    await cluster.show('adopt root:secret@127.0.0.1'),
-    await cluster.show("adopt 'a b'"),
-  );
-  await expect(shown.join('\n')).toMatchFileSnapshot('run-refused.txt');
-});
-
-it('takes over a CA with its key, does without the key where a client’s certificate is there, and else refuses', async () => {
-  const authority = await makeAuthority('old CA');
-  const issue = (role: 'server' | 'client') => authority.issue({ role, commonName: role, ipAddresses: ['127.0.0.1'] });
-  const [server, client] = await Promise.all([issue('server'), issue('client')]);
-  const flags = ['cert-file', 'key-file', 'trusted-ca-file'].map((flag, index) => {
-    const path = `${SSL}/${['server.pem', 'server-key.pem', 'ca.pem'][index]}`;
-    return [`--${flag}=${path}`, `--peer-${flag}=${path}`];
+describe('a cluster without TLS', () => {
+  it('is read from one member, with what a replay would change', async () => {
+    await start('pi1', '--heartbeat-interval=200', '--auto-compaction-retention=8');
+    await start('pi2', '--heartbeat-interval=300', '--auto-compaction-retention=8');
+    const shown = await cluster.show(ADOPT);
+    await expect(`${shown}\n${cluster.nameWords(await readProfile('etcd'))}`).toMatchFileSnapshot('run.txt');
+    await adopt('--name etcd', 65, 'There is already a cluster named etcd on this computer.');
+    await adopt('--name other --json', 0, '"members":[{"name":"pi1","address":"10.0.11.1","version":"3.5.16"');
   });
-  cluster.start('pi1', {
-    flags: [...flags.flat(), '--client-cert-auth', '--peer-client-cert-auth'],
-    scheme: 'https',
+
+  it.each([
+    ['0.0.0.0', '127.0.0.1'],
+    ['[::]', '::1'],
+  ])('is asked on a member that listens on %s at %s if its advertised address does not answer', async (all, own) => {
+    const port = await cluster.etcd.start('pi1');
+    Object.assign(cluster.etcd.members[0] ?? {}, { peerUrl: `http://${ADDRESSES.pi1}:${PORTS.peer}` });
+    runByUnit(cluster, 'pi1', [`--listen-client-urls=http://${all}:${PORTS.client}`]);
+    pi1.routes.set(`${own}:${PORTS.client}`, port);
+    await adopt('', 0, '1 member, read and not changed.');
   });
-  await cluster.serve({ '127.0.0.1': 'pi1' }, { pair: { cert: server.certificatePem, key: server.keyPem } });
-  const write = (name: string, text: string) => pi1.files.set(`${SSL}/${name}`, { text });
-  write('server.pem', server.certificatePem);
-  write('ca.pem', authority.caPem);
-  const shown = [await cluster.adopt('--name none')];
-  write('server-key.pem', server.keyPem);
-  write('ca-key.pem', authority.caKeyPem);
-  shown.push(await cluster.adopt('--name key'), await cluster.showProfile('key'));
-  pi1.files.delete(`${SSL}/ca-key.pem`);
-  write('client.pem', client.certificatePem);
-  write('client-key.pem', client.keyPem);
-  shown.push(await cluster.adopt('--name keyless'), await cluster.showProfile('keyless'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('run-tls.txt');
+
+  it('keeps the place of a member that does not serve', async () => {
+    await start('pi1');
+    await cluster.serve('pi2');
+    await cluster.etcd.halt('pi2');
+    pi2.records = [];
+    await adopt('', 0, 'pi2 does not serve.', 'etcd-wizard member replace etcd pi2');
+    expect((await parseProfile()).hosts[1]).toMatchObject({ name: 'pi2', address: '10.0.11.2' });
+    pi2.refusesLogins = true;
+    await adopt('--name refused --json', 0, '"failed":[');
+  });
+
+  it('is refused while a member serves whose host cannot be read', async () => {
+    await start('pi1');
+    await cluster.serve('pi2');
+    pi2.records = [];
+    await adopt('', 1, 'No etcd runs on 10.0.11.2. Start it first, as it was.');
+    pi2.refusesLogins = true;
+    await adopt('', 1, 'does not let USER in.', 'If the login differs between the members, name each of them:');
+  });
+
+  it('is refused without an answer, with a host of another cluster, and with members that are elsewhere', async () => {
+    for (const name of ['pi1', 'pi2'] as const) runByUnit(cluster, name);
+    await adopt('', 1, 'No member tells who belongs to the cluster.');
+    await cluster.serve('pi1');
+    await adopt(loginOf('pi2'), 1, 'The etcd on 10.0.11.2 belongs to another cluster than the one on 10.0.11.1.');
+    await cluster.serve('pi2');
+    Object.assign(cluster.etcd.members[1] ?? {}, { name: '' });
+    await adopt(
+      '',
+      1,
+      'The cluster lists a member without a name at http://10.0.11.2:2380, but it does not run there.',
+    );
+    cluster.etcd.members.pop();
+    pi1.records = pi1.records.filter(({ key }) => key !== 'ip');
+    await adopt('', 1, 'The others reach pi1 at 10.0.11.1, which is no address of its host');
+  });
+
+  it('gets back its name, its timers and the password of its copies if etcd-wizard built it', async () => {
+    await start('pi1', '--wal-dir=/wal/etcd', '--initial-cluster-token=lab-1');
+    const write = (path: string, text: string) => pi1.files.set(path, { text });
+    write('/etc/etcd/etcd.conf', '# Written by etcd-wizard for the cluster garage: the next replay …\n');
+    write(
+      '/etc/etcd-wizard/snapshots/settings',
+      "every=43200\nkeep=5\nfolder='/srv/etcd/garage'\ncopy_to=/mnt/disk\ncopy_keep=9\n",
+    );
+    write('/etc/etcd-wizard/snapshots/copies/password', 'correct horse');
+    write('/etc/etcd-wizard/notify/settings', "service='ntfy'\nurl='https://ntfy.example'\ntopic='garage'\n");
+    await adopt('', 0, 'etcd-wizard built this cluster: a replay changes only what differs from the profile.');
+    expect(await parseProfile('garage')).toMatchObject({
+      etcd: { walDir: '/wal/etcd', token: 'lab-1' },
+      snapshots: { every: '12h', keep: 5, directory: '/srv/etcd', copies: { to: '/mnt/disk', keep: 9 } },
+      notify: { to: 'ntfy:https://ntfy.example/garage' },
+    });
+    const state = new ClusterState(join(cluster.path, '.local/state/etcd-wizard'), 'garage');
+    expect(await state.copies.read()).toEqual({ password: 'correct horse' });
+  });
+
+  it('is adopted in the plain menu, which asks for a host and a name', async () => {
+    await start('pi1');
+    const menu = (part: string, ...lines: string[]) =>
+      cluster.expectRun('--plain', 0, part, typing('adopt a cluster', ...lines, 'q'));
+    await menu('One of its hosts, such as pi@10.0.11.1', '<');
+    expect(await menu('Found: 1 member, read and not changed.', loginOf('pi1'), 'y', '<')).not.toContain('Saved');
+    await menu('Saved ~/.config/etcd-wizard/profiles/etcd.yaml', loginOf('pi1'), '');
+  });
+
+  it('is read for the app from logins that are typed in one field', async () => {
+    await start('pi1');
+    const reading: string[] = [];
+    const { members, failed } = await createAppServices(fakeIo(cluster.path)).readRunningCluster(
+      { hosts: ` ${loginOf('pi1')}, `, caKey: '' },
+      CAUTIOUS,
+      (host) => void reading.push(host),
+      new AbortController().signal,
+    );
+    expect([reading, failed]).toEqual([[ADDRESSES.pi1], []]);
+    expect(members).toMatchObject([{ name: 'pi1', service: 'etcd', dataDir: '/var/lib/etcd' }]);
+  });
 });
 
-it('recovers a cluster that etcd-wizard built: its name, its timers, the password of its copies', async () => {
-  cluster.start('pi1', { flags: ['--wal-dir=/wal/etcd', '--initial-cluster-token=lab-1'] });
-  await cluster.serve({ '127.0.0.1': 'pi1' });
-  const write = (path: string, text: string) => pi1.files.set(path, { text });
-  write('/etc/etcd/etcd.conf', '# Written by etcd-wizard for the cluster garage: the next replay …\n');
-  write(
-    '/etc/etcd-wizard/snapshots/settings',
-    "every=43200\nkeep=5\nfolder='/srv/etcd/garage'\ncopy_to=/mnt/disk\ncopy_keep=9\n",
-  );
-  write('/etc/etcd-wizard/notify/settings', "service='ntfy'\nurl='https://ntfy.example'\ntopic='garage'\n");
-  const shown = [await cluster.adopt('--name without'), await cluster.showProfile('without')];
-  write('/etc/etcd-wizard/snapshots/copies/password', 'correct horse');
-  shown.push(await cluster.adopt(), await cluster.showProfile('garage'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('run-recovered.txt');
-  const state = new ClusterState(join(cluster.path, '.local/state/etcd-wizard'), 'garage');
-  expect(await state.copies.read()).toEqual({ password: 'correct horse' });
+it.each([
+  ['root:secret@pi1.invalid', 'A password does not belong there: it is asked for.'],
+  ["'a b'", '"a b" is not a host for SSH.'],
+])('refuses the host %s', async (host, message) => {
+  expect(await cluster.expectRun(`adopt ${host}`, 64, message)).not.toContain('secret');
 });
 
-it('looks for the CA’s key on the hosts of the first start, as far as they let it in', async () => {
-  const authority = await makeAuthority();
-  const server = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.1'] });
-  const initial = '--initial-cluster=pi1=https://127.0.0.1:2380,pi2=https://127.0.0.2:2380';
-  const flags = [`--cert-file=${SSL}/server.pem`, `--trusted-ca-file=${SSL}/ca.pem`, '--client-cert-auth', initial];
-  for (const name of ['pi1', 'pi2'] as const) {
-    cluster.start(name, { scheme: 'https', flags });
-    cluster.hosts[name].files.set(`${SSL}/ca.pem`, { text: authority.caPem });
+describe('a cluster with TLS', () => {
+  const SSL = '/etc/etcd/ssl';
+  const TLS = [`--cert-file=${SSL}/server.pem`, `--trusted-ca-file=${SSL}/ca.pem`];
+  let authority: Awaited<ReturnType<typeof makeAuthority>>;
+  const write = (name: Name, file: string, text: string) => cluster.hosts[name].files.set(`${SSL}/${file}`, { text });
+
+  /** @returns the certificate of the member */
+  async function serve(name: Name, dnsNames: string[] = []): Promise<string> {
+    const { certificatePem: cert, keyPem: key } = await authority.issue({
+      role: 'server',
+      dnsNames,
+      ipAddresses: [ADDRESSES[name]],
+    });
+    await cluster.serve(name, { cert, key });
+    return cert;
   }
-  pi2.files.set(`${SSL}/ca-key.pem`, { text: authority.caKeyPem });
-  await cluster.serve(LISTED, { pair: { cert: server.certificatePem, key: server.keyPem } });
-  const shown = [await cluster.adopt('--name found'), await cluster.showProfile('found')];
-  pi2.refusesLogins = true;
-  shown.push(await cluster.adopt('--name gone'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('run-initial.txt');
-});
 
-it('reads from a host that renews its certificates how it logs in to Vault', async () => {
-  const authority = await makeAuthority();
-  const server = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.1'] });
-  const client = await authority.issue({ role: 'client' });
-  cluster.start('pi1', {
-    scheme: 'https',
-    flags: [`--cert-file=${SSL}/server.pem`, `--trusted-ca-file=${SSL}/ca.pem`],
+  async function startWithTls(name: Name, ...flags: string[]): Promise<void> {
+    runByUnit(cluster, name, [...TLS, ...flags], 'https');
+    write(name, 'server.pem', await serve(name));
+    write(name, 'ca.pem', authority.caPem);
+  }
+
+  async function leaveClient(): Promise<void> {
+    const { certificatePem, keyPem } = await authority.issue({ role: 'client' });
+    write('pi1', 'client.pem', certificatePem);
+    write('pi1', 'client-key.pem', keyPem);
+  }
+
+  beforeAll(async () => {
+    authority = await makeAuthority('old CA');
   });
-  const pairs = ['server', 'peer', 'client'].map((name) => `${name}|pki/sign/${name}s||${KEYS['ecdsa-p384']}`);
-  for (const [path, text] of Object.entries({
-    [`${SSL}/ca.pem`]: authority.caPem,
-    [`${SSL}/client.pem`]: client.certificatePem,
-    [`${SSL}/client-key.pem`]: client.keyPem,
-    [RENEWAL.settings]: 'host=vault.home:8200\nlogin=auth/approle/login\nvalidity=2592000\n',
-    [`${RENEWAL.folder}/pairs`]: pairs.join('\n'),
-    [`${RENEWAL.folder}/vault-ca.pem`]: authority.caPem,
-    // As the script prints it.
-    [LOGIN_FILE]: 'role-pi1\n',
-  }))
-    pi1.files.set(path, { text });
-  await cluster.serve({ '127.0.0.1': 'pi1' }, { pair: { cert: server.certificatePem, key: server.keyPem } });
-  const shown = [await cluster.adopt('--name vault'), await cluster.showProfile('vault')];
-  await expect(shown.join('\n')).toMatchFileSnapshot('run-vault.txt');
+
+  it('needs the key of its CA, or at least a client’s certificate', async () => {
+    await startWithTls('pi1', '--client-cert-auth');
+    await adopt('', 1, 'The key of the CA "old CA" is on none of the members, and no certificate for clients either');
+    await leaveClient();
+    await adopt('--name keyless', 0, 'without it no certificate can be issued');
+    expect((await parseProfile('keyless')).ca.existing).toEqual({
+      certFile: '~/.local/state/etcd-wizard/keyless/ca.pem',
+    });
+    write('pi1', 'ca-key.pem', authority.caKeyPem);
+    await adopt('', 0, '1 member, read and not changed.');
+    expect((await parseProfile()).ca.existing).toEqual({
+      certFile: `${SSL}/ca.pem`,
+      keyFile: `${SSL}/ca-key.pem`,
+      host: 'pi1',
+    });
+  });
+
+  it('is searched for that key on the hosts of its first start, as far as they allow a login', async () => {
+    const initial = (['pi1', 'pi2'] as const).map((name) => `${name}=https://${ADDRESSES[name]}:${PORTS.peer}`);
+    for (const name of ['pi1', 'pi2'] as const)
+      await startWithTls(name, '--client-cert-auth', `--initial-cluster=${initial}`);
+    write('pi2', 'ca-key.pem', authority.caKeyPem);
+    await adopt('', 0, '2 members, read and not changed.');
+    expect((await parseProfile()).ca.existing.host).toBe('pi2');
+    pi2.refusesLogins = true;
+    await adopt('--name gone', 1, 'The key may be on 10.0.11.2, which could not be read');
+  });
+
+  it('keeps the way in which its hosts log in to Vault', async () => {
+    await startWithTls('pi1');
+    await leaveClient();
+    const pairs = ['server', 'peer', 'client'].map((name) => `${name}|pki/sign/${name}s||${KEYS['ecdsa-p384']}`);
+    for (const [path, text] of Object.entries({
+      [RENEWAL.settings]: 'host=vault.home:8200\nlogin=auth/approle/login\nvalidity=2592000\n',
+      [`${RENEWAL.folder}/pairs`]: pairs.join('\n'),
+      [`${RENEWAL.folder}/vault-ca.pem`]: authority.caPem,
+      // As the script prints it.
+      [LOGIN_FILE]: 'role-pi1\n',
+    }))
+      pi1.files.set(path, { text });
+    await adopt('', 0, 'Clients need a certificate of the cluster’s CA; until now any client was let in.');
+    expect(await parseProfile()).toMatchObject({
+      ca: {
+        vault: {
+          address: 'https://vault.home:8200',
+          caFile: '~/.local/state/etcd-wizard/etcd/vault-ca.pem',
+          roleId: 'role-{host}',
+        },
+      },
+      certificates: { keyAlgorithm: 'ecdsa-p384', validityDays: 30 },
+    });
+  });
+
+  describe('in static pods', () => {
+    const OLDER = 'registry.k8s.io/etcd:3.5.21-0';
+
+    beforeEach(async () => {
+      const names = { pi1: ['localhost', 'pi1', 'ETCD.example'], pi2: ['pi2', 'etcd.example', 'only.example'] };
+      for (const name of ['pi1', 'pi2'] as const) {
+        cluster.hosts[name].files.set(`${KUBEADM_PKI}/server.crt`, { text: await serve(name, names[name]) });
+        cluster.hosts[name].files.set(`${KUBEADM_PKI}/ca.crt`, { text: authority.caPem });
+      }
+      pi1.files.set(`${KUBEADM_PKI}/ca.key`, { text: authority.caKeyPem });
+    });
+
+    it('keeps its image and all names of its certificates', async () => {
+      const image = 'registry.example/etcd:3.5.24-0';
+      for (const name of ['pi1', 'pi2'] as const) runInPod(cluster, name, { image });
+      await adopt('', 0, 'pi1 10.0.11.1 etcd 3.5.16 kubelet /var/lib/etcd');
+      expect(await parseProfile()).toMatchObject({
+        runtime: 'static-pod',
+        etcd: { image },
+        certificates: { extraSans: ['etcd.example', 'only.example'] },
+      });
+    });
+
+    it('is left to kubeadm in a control plane, whose members may run different images', async () => {
+      runInPod(cluster, 'pi1', { isControlPlane: true });
+      runInPod(cluster, 'pi2', { isControlPlane: true, image: OLDER });
+      await adopt(
+        '',
+        0,
+        'kubeadm goes on deciding its settings',
+        'New server certificates are not valid for only.example.',
+      );
+      expect(await parseProfile()).toMatchObject({
+        topology: 'stacked',
+        certificates: { extraSans: ['etcd.example'] },
+      });
+    });
+
+    it.each([
+      [{ image: OLDER }, `The members run different images: registry.k8s.io/etcd:3.5.24-0 and ${OLDER}.`],
+      [{ isControlPlane: true }, 'Only pi2 belongs to a Kubernetes control plane'],
+      [{ data: '/srv/etcd' }, 'its data lies in /srv/etcd, but /var/lib/etcd in the container.'],
+    ])('is refused if one member has %j', async (difference, message) => {
+      runInPod(cluster, 'pi1');
+      runInPod(cluster, 'pi2', difference);
+      await adopt('', 1, message);
+    });
+  });
 });

@@ -25,7 +25,7 @@ describe('notify', () => {
     [['--to', 'matrix:https://home.lan/!a:lan'], 64, '--secret-file FILE'],
     [['--to', 'webhook', '--secret-file', 'secret'], 64, 'This is no address of a webhook.'],
   ])('%j names what is missing', async (args, code, text) => {
-    const result = await home.pin(['notify', 'homelab', ...args, '--yes']);
+    const result = await home.run(['notify', 'homelab', ...args, '--yes']);
     expect(result.code, result.stderr).toBe(code);
     expect(result.stderr).toMatch(text);
     expect(result.stderr + result.stdout).not.toContain('verysecret');
@@ -33,13 +33,13 @@ describe('notify', () => {
 
   it('takes the address of a webhook from standard input, and shows it nowhere', async () => {
     const args = ['notify', 'homelab', '--to', 'webhook', '--secret-file', '-', '--yes'];
-    const result = await home.pin(args, { input: `${SECRET}\n` });
+    const result = await home.run(args, { input: `${SECRET}\n` });
     expect(result).toMatchObject({ code: 64, stderr: expect.stringContaining('This is no address of a webhook.') });
     expect(result.stderr).not.toContain('verysecret');
   });
 
   it('does not rewrite a file of the user’s own', async () => {
-    const { code, stderr } = await home.pin(['notify', './own.yaml', '--to', 'command:/root/tell']);
+    const { code, stderr } = await home.run(['notify', './own.yaml', '--to', 'command:/root/tell']);
     expect(code).toBe(65);
     expect(stderr).toContain('notify: {"to":"command:/root/tell","language":"en"}');
   });

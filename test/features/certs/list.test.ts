@@ -3,9 +3,9 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster(['root', 'backup']);
+const cluster = new FakeCluster('serving', { clients: ['root', 'backup'] });
 const { pi1, pi2 } = cluster.hosts;
 const LIST = 'certs list ./lab.yaml --accept-new-host-keys';
 const CLIENTS = 'certificates: { clients: [{ commonName: root }, { commonName: backup }, { commonName: absent }] }';
@@ -21,29 +21,35 @@ async function certify(host: typeof pi1, daysAgo: Record<'server' | 'peer' | 'cl
   }
 }
 
-it('shows what is left of each certificate, and the command for what comes next', async () => {
+it('shows what is left of each certificate, and where copies of clients went', async () => {
   const { clients, clientLog } = cluster.state;
   await clientLog.add(await readFile(clients.paths('backup').cert, 'utf8'), 'k3s on 10.0.40.1');
-  await certify(pi1, { server: 0, peer: 0, client: 0 });
-  await certify(pi2, { server: 0, peer: 0, client: 0 });
-  const shown = [await cluster.show(LIST)];
-  await cluster.configure(CLIENTS);
-  shown.push(await cluster.show(LIST));
-  await cluster.configure();
   await certify(pi1, { server: 95, peer: 0, client: 0 });
-  shown.push(await cluster.show(LIST), await cluster.show(`${LIST} --textfile etcd.prom --ics etcd.ics`));
-  pi2.refusesLogins = true;
-  shown.push(await cluster.show(LIST));
-  pi2.refusesLogins = false;
+  await certify(pi2, { server: 0, peer: 0, client: 0 });
+  await expect(await cluster.show(`${LIST} --textfile etcd.prom --ics etcd.ics`)).toMatchFileSnapshot('list.txt');
+  expect(await readFile(join(cluster.path, 'etcd.prom'), 'utf8')).toMatch(
+    /\{cluster="lab",host="pi2",certificate="peer"\} \d+\n/,
+  );
+});
+
+it('exits with 0 while all is fine, and with 1 for what is missing, unreadable or expired', async () => {
+  for (const host of [pi1, pi2]) await certify(host, { server: 0, peer: 0, client: 0 });
+  await cluster.expectRun(LIST, 0, 'pi1 server 99 days');
   await certify(pi2, { server: 120, peer: 99, client: 0 });
   pi1.files.set('/etc/etcd/ssl/peer.pem', { text: 'damaged' });
-  pi1.files.delete('/etc/etcd/ssl/client.pem');
-  shown.push(await cluster.show(LIST));
+  await cluster.configure(CLIENTS);
+  await cluster.expectRun(LIST, 1, [
+    'pi1 peer unreadable',
+    'pi2 server expired',
+    'pi2 peer 0 days, due',
+    'client absent missing',
+  ]);
+});
+
+it('replaces no other file by a reminder', async () => {
   await writeFile(join(cluster.path, 'notes.txt'), 'mine');
-  shown.push(await cluster.show(`${LIST} --ics notes.txt`));
-  await expect(shown.join('\n')).toMatchFileSnapshot('list.txt');
-  const metrics = await readFile(join(cluster.path, 'etcd.prom'), 'utf8');
-  await expect(metrics.replaceAll(/ \d{9,}$/gm, ' SECONDS')).toMatchFileSnapshot('list-prom.txt');
+  await cluster.expectRun(`${LIST} --ics notes.txt`, 65, '~/notes.txt is there already, and is no reminder.');
+  expect(await readFile(join(cluster.path, 'notes.txt'), 'utf8')).toBe('mine');
 });
 
 it('writes no reminder for a cluster without certificates', async () => {
@@ -70,6 +76,7 @@ it('exits with 6 for a host that cannot be read, and names it and the reminder i
   await certify(pi1, { server: 0, peer: 0, client: 0 });
   pi2.refusesLogins = true;
   const { code, stdout } = await cluster.run([...LIST.split(' '), '--json', '--ics', 'etcd.ics']);
+  await cluster.expectRun(LIST, 6, 'pi2 could not be checked; showing the recorded certificates');
   const { certificates, notLookedAt, reminder, ...rest } = JSON.parse(stdout);
   expect([code, rest]).toEqual([6, { clients: expect.any(Array) }]);
   expect(notLookedAt).toEqual([
@@ -80,19 +87,6 @@ it('exits with 6 for a host that cannot be read, and names it and the reminder i
   const calendar = (await readFile(reminder.file, 'utf8')).replaceAll('\r\n ', '');
   for (const part of [reminder.date.replaceAll('-', ''), ' ./lab.yaml', hostname()]) expect(calendar).toContain(part);
   expect((await stat(reminder.file)).mode & 0o777).toBe(0o644);
-});
-
-it('gives the reminder of each cluster an id of its own, by the token that it runs with', async () => {
-  const readId = async () => {
-    await cluster.show(`${LIST} --ics etcd.ics`);
-    return /^UID:.*/m.exec(await readFile(join(cluster.path, 'etcd.ics'), 'utf8'))?.[0];
-  };
-  const ids = [await readId()];
-  await cluster.configure('etcd: { token: written }');
-  ids.push(await readId());
-  await cluster.state.saveResolved({ token: 'decided', versions: {} });
-  ids.push(await readId(), await readId());
-  expect([new Set(ids).size, ids[2]]).toEqual([3, ids[3]]);
 });
 
 it('blames no host for an interruption', async () => {

@@ -2,26 +2,23 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ClusterState } from '../../../src/state/cluster.ts';
-import { FakeCluster, type Moment } from '../../support/fake-cluster.ts';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 import type { CommandOptions } from '../../support/home.ts';
 
-const cluster = new FakeCluster();
+const cluster = new FakeCluster('empty', { members: ['pi1'] });
 const at = (name: string) => join(cluster.path, name);
-const state = new ClusterState(at('.local/state/etcd-wizard'), 'lab');
+const { state } = cluster;
 const run = (line: string, options: CommandOptions = {}) => cluster.run(line.split(' '), options);
 const readServer = () => cluster.hosts.pi1.files.get('/etc/etcd/ssl/server.pem')?.text;
 
-let built: Moment;
 beforeAll(async () => {
-  await cluster.configure(['pi1'], 'certificates: { validityDays: 90 }');
+  await cluster.configure('certificates: { validityDays: 90 }');
   const { now } = Date;
   const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() - 70 * 86_400_000);
   await run('replay lab --accept-new-host-keys --yes').finally(() => clock.mockRestore());
-  built = await cluster.keep();
-}, 120_000);
-beforeEach(() => cluster.return(built));
+  await cluster.checkpoint();
+});
 
 describe('certs renew --due', () => {
   it('renews without a question, says so in one line, and is silent the next time', async () => {

@@ -7,10 +7,10 @@ import { createCsr } from '../../../src/pki/leaf.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { fakeIo } from '../../commands/app/fake-io.ts';
 import { leafSpec, makeCertificate, NOW, rootSpec } from '../../pki/certificates.ts';
-import { HostedHome } from '../../support/hosted-home.ts';
+import { Home } from '../../support/home.ts';
 import { CA, signBy } from '../../support/vault-replies.ts';
 
-const home = new HostedHome([]);
+const home = new Home();
 const at = (name: string) => join(home.path, name);
 const state = new ClusterState(at('.local/state/etcd-wizard'), 'lab');
 const SERVER = leafSpec();
@@ -32,7 +32,10 @@ beforeEach(async () => {
 });
 
 it('counts what is missing, takes what can be used, and names the rest', async () => {
-  const shown = [await home.show('certs requests ./lab.yaml'), await home.show('certs import ./lab.yaml none.pem')];
+  const certs = (line: string, code: number, ...parts: string[]) =>
+    home.expectRun(`certs ${line.replace(/^\w+/, '$& ./lab.yaml')}`, code, parts);
+  await certs('requests', 0, 'No open certificate signing requests.');
+  await certs('import none.pem', 65, './lab.yaml has no open certificate signing requests.');
   const requests = await Promise.all([SERVER, PEER, rootSpec].map(createCsr));
   await state.requests.save(requests, { stamp: 'S', profileArg: './lab.yaml' });
   await state.requests.saveClientKey('root', requests[2]?.keyPem ?? '');
@@ -45,20 +48,21 @@ it('counts what is missing, takes what can be used, and names the rest', async (
   await write('notes.txt', 'hello');
   // Somebody saved it there.
   await write('.local/state/etcd-wizard/lab/requests/mail.txt', 'hello');
-  for (const line of [
-    'requests ./lab.yaml',
-    'import ./lab.yaml none.pem',
-    'import ./lab.yaml server.pem key.pem',
-    'import ./lab.yaml other.pem',
-    'import ./lab.yaml server.pem other.pem notes.txt',
-    'requests ./lab.yaml',
-    'requests ./lab.yaml --json',
-    'import ./lab.yaml peer.pem --json',
-    'import ./lab.yaml root.pem',
-    'requests ./lab.yaml',
-  ])
-    shown.push(await home.show(`certs ${line}`));
-  await expect(shown.join('\n')).toMatchFileSnapshot('requests.txt');
+  await expect(await home.show('certs requests ./lab.yaml')).toMatchFileSnapshot('requests.txt');
+  await certs('import none.pem', 65, 'none.pem cannot be read. It is not there.');
+  await certs('import server.pem key.pem', 65, 'A private key is in key.pem.', 'Nothing was taken.');
+  await certs('import other.pem', 65, 'One certificate cannot be used.', 'was signed by "Other CA"');
+  await certs(
+    'import server.pem other.pem notes.txt',
+    65,
+    '2 certificates cannot be used.',
+    'it is good for 89 days instead of 365',
+  );
+  await certs('requests', 0, 'pi1/server here', '2 of 3 certificates are still missing: client/root, pi1/peer.');
+  await certs('requests --json', 0, '"requests":[{"id":"client/root","file":"client@root.csr"');
+  await certs('import peer.pem --json', 0, '{"folder":"~/.local/state/etcd-wizard/lab/requests"');
+  await certs('import root.pem', 0, 'All 3 certificates are here.', 'client/root: it may be used for serverAuth too.');
+  await certs('requests', 0, 'client/root here');
   // What cannot be used would be reported by every later run.
   expect((await readdir(state.requests.folder)).filter((name) => /\.(?:pem|txt)$/.test(name))).toEqual([
     'README.txt',

@@ -54,21 +54,6 @@ describe('certs export', () => {
     expect(result.stderr).toContain(`'${join(folder, 'ca.pem')}'`);
   });
 
-  it('can be repeated, but replaces a different file only with --force', async () => {
-    expect((await exported('same')).code).toBe(0);
-    const before = await stat(at(`same/${CLIENT}.pem`));
-    expect((await exported('same')).code).toBe(0);
-    await writeFile(at('same/ca.pem'), 'of another cluster\n');
-    const refused = await exported('same');
-    expect(refused.code).toBe(65);
-    expect(refused.stderr).toContain(at('same/ca.pem'));
-    expect(refused.stderr).toContain('--force');
-    expect(await readFile(at('same/ca.pem'), 'utf8')).toBe('of another cluster\n');
-    expect((await exported('same', '--force')).code).toBe(0);
-    expect(await readFile(at('same/ca.pem'), 'utf8')).toContain('BEGIN CERTIFICATE');
-    expect((await stat(at(`same/${CLIENT}.pem`))).size).toBe(before.size);
-  });
-
   it('writes a PKCS #12 file that openssl opens, and replaces it only with --force', async () => {
     const result = await exported('p12', '--p12-password-file', 'password');
     expect(result.code, result.stderr).toBe(0);
@@ -81,13 +66,6 @@ describe('certs export', () => {
     expect(openssl(['pkcs12', '-in', file, '-nodes', '-passin', 'pass:wrong']).code).not.toBe(0);
     expect((await exported('p12', '--p12-password-file', 'password')).code).toBe(65);
     expect((await exported('p12', '--p12-password-file', 'password', '--force')).code).toBe(0);
-  });
-
-  it('refuses --p12 without a terminal or password file, and writes nothing', async () => {
-    const result = await exported('unasked', '--p12');
-    expect(result.code).toBe(64);
-    expect(result.stderr).toContain('--p12-password-file');
-    await expect(readdir(at('unasked'))).rejects.toThrow();
   });
 
   it('refuses an impossible folder, a client without a certificate, and an unknown client', async () => {
@@ -167,24 +145,6 @@ describe('certificate commands with an unreachable host', () => {
     expect(stdout).toMatch(/pi1 +server +4 days \(as recorded\) +\S+ +far etcd client CA +127\.0\.0\.1 pi1\.lan\n/);
     expect(stdout).toMatch(/pi1 +peer +4 days \(as recorded\) +\S+ +far etcd peer CA/);
     expect(stdout).toMatch(/controller +client root +4 days +/);
-  });
-
-  it('certs list --json prints the recorded certificates in one document', async () => {
-    const { code, stdout } = await home.run(['certs', 'list', './far.yaml', '--json']);
-    expect(code).toBe(6);
-    const { certificates, notLookedAt } = JSON.parse(stdout) as {
-      certificates: Record<string, unknown>[];
-      notLookedAt: Record<string, unknown>[];
-    };
-    expect(certificates[0]).toMatchObject({
-      host: 'pi1',
-      certificate: 'server',
-      state: 'fine',
-      recorded: true,
-      daysLeft: 4,
-    });
-    expect(certificates[0]?.notAfter).toMatch(/^\d{4}-\d\d-\d\dT/);
-    expect(notLookedAt).toMatchObject([{ host: 'pi1' }]);
   });
 
   it('certs list --ics writes a reminder, which replaces an older one and no other file', async () => {

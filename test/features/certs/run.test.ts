@@ -4,23 +4,32 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { toPem } from '../../../src/pki/pem.ts';
 import { openPkcs12 } from '../../../src/pki/pkcs12-reader.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const at = (name: string) => join(cluster.path, name);
 const EXPORT = 'certs export ./lab.yaml --client root --out root';
 
-it('replaces other content only with --force, and writes nothing without the password of a .p12 file', async () => {
-  const shown = [await cluster.show(`${EXPORT} --p12`)];
+it('writes nothing without the password of a .p12 file', async () => {
+  await cluster.expectRun(`${EXPORT} --p12`, 64, [
+    'A password for the .p12 file is needed.',
+    '--p12-password-file FILE',
+  ]);
   await expect(readdir(at('root'))).rejects.toMatchObject({ code: 'ENOENT' });
-  shown.push(await cluster.show(EXPORT), await cluster.show(`${EXPORT} --json`));
-  await writeFile(at('root/root-key.pem'), 'mine');
-  await writeFile(at('root/root.p12'), 'mine');
-  shown.push(await cluster.show(EXPORT), await cluster.show(`${EXPORT} --force --json`));
-  shown.push(await cluster.show(`${EXPORT} --p12`));
+});
+
+it('names the files and a command that uses them, and replaces other content only with --force', async () => {
+  await cluster.expectRun(EXPORT, 0, '--cacert ~/root/ca.pem --cert ~/root/root.pem --key ~/root/root-key.pem');
+  for (const name of ['root-key.pem', 'root.p12']) await writeFile(at(`root/${name}`), 'mine');
+  await cluster.expectRun(EXPORT, 65, '~/root/root-key.pem is there already, with other content.');
+  await cluster.expectRun(`${EXPORT} --force --json`, 0, '{"client":"root","files":["~/root/ca.pem",');
+  await cluster.expectRun(`${EXPORT} --p12`, 65, '~/root/root.p12 is there already, with other content.');
+});
+
+it('refuses a client that the profile or this machine does not have', async () => {
   await cluster.configure('certificates: { clients: [{ commonName: app }, { commonName: backup }] }');
-  shown.push(await cluster.show(EXPORT), await cluster.show(EXPORT.replace('root', 'app')));
-  await expect(shown.join('\n')).toMatchFileSnapshot('export.txt');
+  await cluster.expectRun(EXPORT, 65, 'lab has no client "root". Its clients are: app, backup.');
+  await cluster.expectRun(EXPORT.replace('root', 'app'), 1, 'The certificate of "app" is not on this machine.');
 });
 
 it('writes a .p12 file with the password of a file, and keeps keys from other users', async () => {
@@ -37,16 +46,10 @@ it('writes a .p12 file with the password of a file, and keeps keys from other us
   expect((await cluster.state.clientLog.read())[0]?.copies).toMatchObject([{ to: at('root') }]);
 });
 
-it.each(['--all --due', '--dry-run --due', '--all --timer', '--due --timer', '--remove', '--due --remove'])(
-  'renew refuses %s',
-  async (options) => {
-    const { code, stdout } = await cluster.run(`certs renew ./lab.yaml --json ${options}`.split(' '));
-    expect([code, JSON.parse(stdout).error]).toEqual([
-      64,
-      {
-        ...{ code: 'usage', what: '--due and --timer stand alone; --remove belongs to --timer.', evidence: [] },
-        next: ['See how they are used:', 'etcd-wizard certs renew --help'],
-      },
-    ]);
-  },
-);
+it.each(['--all --due', '--dry-run --due', '--due --timer', '--remove'])('renew refuses %s', async (options) => {
+  await cluster.expectRun(
+    `certs renew ./lab.yaml ${options}`,
+    64,
+    '--due and --timer stand alone; --remove belongs to --timer.',
+  );
+});

@@ -1,14 +1,14 @@
 /** `certs renew --timer` on computers with each scheduler, which only write down what they are told. */
+
 import { chmod, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { setUpChosenTimer } from '../../../src/features/certs/timer.ts';
-import type { CommandIo } from '../../../src/frontends/io.ts';
-import { controllerPaths } from '../../../src/state/paths.ts';
+import { fakeIo } from '../../commands/app/fake-io.ts';
 import { pretendPlatform } from '../../setup/platform.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const { pi2 } = cluster.hosts;
 const at = (name: string) => join(cluster.path, name);
 const TIMER = 'certs renew ./lab.yaml --accept-new-host-keys --timer';
@@ -18,17 +18,13 @@ const program = async (name: string, script: string) => {
   await chmod(at(`bin/${name}`), 0o755);
 };
 
-/** @returns also what the scheduler was told */
-async function show(options: string, env: Record<string, string> = {}): Promise<string> {
+/** @returns what the scheduler was told */
+async function timer(options: string, code: number, parts: string | string[], env = {}): Promise<string> {
   await writeFile(at('log'), '');
-  const shown = await cluster.show(`${TIMER} ${options}`.trim(), {
+  await cluster.expectRun(`${TIMER} ${options}`, code, parts, {
     env: { PATH: `${at('bin')}:${process.env.PATH}`, USER: 'nobody-here', ...env },
   });
-  return `${shown}--- to the scheduler\n${cluster.nameWords(await readFile(at('log'), 'utf8'))}`
-    .replaceAll(/^( *(?:ExecStart=|17 \S+ \* \* \* ).*?)\S+ \S+ (?=certs renew)/gm, '$1PROGRAM ')
-    .replaceAll(/<Command>.*\n( *<Arguments>)\S+ /g, '<Command>PROGRAM</Command>\n$1')
-    .replaceAll(/gui\/\d+/g, 'gui/UID')
-    .replaceAll(/(<array>\n)(?:.*\n)*?(?=.*<string>certs<)/g, '$1');
+  return cluster.nameWords(await readFile(at('log'), 'utf8'));
 }
 
 beforeEach(async () => {
@@ -42,69 +38,99 @@ beforeEach(async () => {
   await program('launchctl', `echo "launchctl $*" >>${at('log')}`);
 });
 
-it('shows what is set up, does it, and takes it away again', async () => {
-  const shown = [
-    await show('', { VAULT_ADDR: 'https://vault.example', HTTPS_PROXY: 'http://proxy.example' }),
-    await show('--yes --textfile dates.prom --remove'),
+it('shows the units with the variables that a renewal needs, and asks before it sets them up', async () => {
+  const parts = [
+    'Environment=VAULT_ADDR=https://vault.example',
+    'certs renew ~/lab.yaml --due',
+    'Confirmation needed: Set up this timer?',
   ];
+  expect(await timer('', 64, parts, { VAULT_ADDR: 'https://vault.example' })).toBe(
+    'systemctl --user show-environment\n',
+  );
+});
+
+it('sets a timer of systemd up once all hosts let it in, and takes it away again', async () => {
   pi2.refusesLogins = true;
-  shown.push(await show('--yes'));
+  expect(await timer('--yes', 1, 'pi2, logging in:')).not.toContain('enable');
   pi2.refusesLogins = false;
-  shown.push(await show('--yes'), await show('--yes --json'));
-  shown.push(await show('--remove'), await show('--remove --json'));
+  expect(await timer('--yes', 0, 'loginctl enable-linger')).toContain(
+    '--user enable --now etcd-wizard-renew-lab.timer',
+  );
+  expect(await timer('--remove', 0, 'This computer no longer renews lab.')).toContain('--user disable --now');
+  await timer('--remove', 0, 'There is no timer for lab.');
+  await timer('--remove --json', 0, '{"timer":"absent"}');
+});
+
+it('takes cron without a systemd of the user, and keeps other lines of the crontab', async () => {
   await program('systemctl', 'exit 1');
-  shown.push(await show('--yes', { XDG_STATE_HOME: at('.local/state') }), await show('--remove'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('timer.txt');
+  const state = { XDG_STATE_HOME: at('.local/state') };
+  expect(await timer('--yes', 0, 'In your crontab:', state)).toContain(
+    '17 */6 * * * env XDG_STATE_HOME=~/.local/state ',
+  );
+  await writeFile(at('table'), '@daily backup\n');
+  await program('crontab', `if [ "$1" = -l ]; then cat ${at('table')}; else tee ${at('table')} >>${at('log')}; fi`);
+  await writeFile(at('sudo'), 'Quitte-7-Kiesel\n', { mode: 0o600 });
+  expect(
+    await timer(
+      '--yes --json --sudo-password-file sudo --textfile dates.prom',
+      0,
+      '{"timer":"installed","scheduler":"cron"}',
+    ),
+  ).toMatch(/^@daily backup\n17 .* --due --sudo-password-file ~\/sudo --textfile ~\/dates.prom # etcd-wizard/);
+  expect(await timer('--remove --json', 0, '{"timer":"removed"}')).toBe('@daily backup\n');
 });
 
 it('uses the Task Scheduler on Windows', async () => {
   await program('schtasks', `echo "schtasks $*" >>${at('log')}`);
   pretendPlatform('win32');
-  const shown = [await show(''), await show('--yes'), await show('--remove')];
+  expect(await timer('--yes', 0, 'A task of Windows’ Task Scheduler')).toContain(
+    '/Create /F /TN etcd-wizard-renew-lab /XML ',
+  );
+  expect(await timer('--remove', 0, 'no longer renews lab')).toContain('/Delete /F /TN etcd-wizard-renew-lab');
   await program('schtasks', 'echo "ERROR: Access is denied." >&2; exit 1');
-  shown.push(await show('--yes'), await show('--remove'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('timer-windows.txt');
+  await timer('--yes', 1, 'Windows did not take the task. ERROR: Access is denied.');
+  await timer('--remove', 0, 'There is no timer for lab.');
 });
 
 it('uses launchd on macOS', async () => {
   pretendPlatform('darwin');
-  const shown = [await show('--yes'), await show('--remove'), await show('--remove')];
-  await expect(shown.join('\n')).toMatchFileSnapshot('timer-macos.txt');
+  const plist = '~/Library/LaunchAgents/etcd-wizard-renew-lab.plist';
+  expect(await timer('--yes', 0, [plist, '<string>--due</string>'])).toMatch(/launchctl bootstrap gui\/\d+ ~\/Library/);
+  expect(await timer('--remove', 0, 'no longer renews lab')).toContain('launchctl bootout');
+  await timer('--remove', 0, 'There is no timer for lab.');
 });
 
-it('changes nothing if the scheduler or the CA cannot be used, and keeps other lines of the crontab', async () => {
+it('changes nothing if the scheduler or the CA cannot be used', async () => {
   await program('systemctl', `case $* in *enable*) echo "Unit is masked." >&2; exit 1;; esac`);
-  const shown = [await show('--yes --json')];
+  await timer('--yes', 1, 'This failed: systemctl --user enable --now etcd-wizard-renew-lab.timer Unit is masked.');
   await program('systemctl', 'exit 1');
-  for (const script of ['echo "You are not allowed." >&2; exit 1', "printf '# caf\\351\\n'"]) {
+  for (const [script, why] of [
+    ['echo "You are not allowed." >&2; exit 1', 'You are not allowed.'],
+    ["printf '# caf\\351\\n'", 'It is not in UTF-8.'],
+  ]) {
     await program('crontab', `[ "$1" != -l ] || { ${script}; exit; }; cat >>${at('log')}`);
-    shown.push(await show('--yes --json'));
+    expect(await timer('--yes', 1, `Your crontab cannot be read, so it was not changed. ${why}`)).toBe('');
   }
-  await writeFile(at('table'), '@daily backup\n');
-  await program('crontab', `if [ "$1" = -l ]; then cat ${at('table')}; else tee ${at('table')} >>${at('log')}; fi`);
-  await writeFile(at('sudo'), 'Quitte-7-Kiesel\n', { mode: 0o600 });
-  shown.push(await show('--yes --json --sudo-password-file sudo --textfile dates.prom'));
-  shown.push(await show('--remove --json'), await show('--remove --json'));
   await cluster.configure('ca: { source: existing, existing: { certFile: ca.crt, keyFile: ca.key } }');
-  shown.push(await show('--yes'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('timer-refused.txt');
+  expect(await timer('--yes', 1, 'ca.crt is missing.')).toBe('');
 });
 
 it('refuses paths in the profile that only a run in this folder finds', async () => {
   await writeFile(at('ca.crt'), cluster.authority?.caPem ?? '');
   await writeFile(at('ca.key'), cluster.authority?.caKeyPem ?? '', { mode: 0o600 });
-  const shown = [];
-  for (const folder of ['.', cluster.path]) {
-    const files = `{ certFile: ${folder}/ca.crt, keyFile: ${folder}/ca.key }`;
-    await cluster.configure(`ca: { source: existing, dedicated: true, existing: ${files} }`);
-    shown.push(await show('--yes --json'));
-  }
-  await expect(shown.join('\n')).toMatchFileSnapshot('timer-relative.txt');
+  const configure = (folder: string) =>
+    cluster.configure(
+      `ca: { source: existing, dedicated: true, existing: { certFile: ${folder}/ca.crt, keyFile: ${folder}/ca.key } }`,
+    );
+  await configure('.');
+  await timer('--yes', 65, 'The timer would not find ./ca.crt and ./ca.key.');
+  await configure(cluster.path);
+  await timer('--yes --json', 0, '{"timer":"installed","scheduler":"systemd"}');
 });
 
 it('takes the folder of units from the user’s systemd', async () => {
   await program('systemctl', `echo XDG_CONFIG_HOME=${at('elsewhere')}`);
-  await show('--yes');
+  await timer('--yes', 0, '~/elsewhere/systemd/user/');
   expect((await readdir(at('elsewhere/systemd/user'))).sort()).toEqual([
     'etcd-wizard-renew-lab.service',
     'etcd-wizard-renew-lab.timer',
@@ -115,19 +141,20 @@ it('names the command for another scheduler on a computer without systemd and cr
   await rm(at('bin/crontab'));
   await program('systemctl', 'exit 1');
   await symlink('/bin/sh', at('bin/sh'));
-  const shown = [await show('--yes', { PATH: at('bin') }), await show('--remove', { PATH: at('bin') })];
-  await expect(shown.join('\n')).toMatchFileSnapshot('timer-unsupported.txt');
+  await timer(
+    '--yes',
+    1,
+    ['This computer has neither systemd for users nor cron.', 'etcd-wizard certs renew ./lab.yaml --due'],
+    { PATH: at('bin') },
+  );
+  await timer('--remove', 0, 'There is no timer for lab.', { PATH: at('bin') });
 });
 
 it('reports a timer that was chosen in the wizard in lines of the summary, also if it fails', async () => {
   await cluster.run(['certs', 'list', './lab.yaml', '--accept-new-host-keys']);
   vi.stubEnv('PATH', `${at('bin')}:${process.env.PATH}`);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const environment = { HOME: cluster.path, PATH: process.env.PATH };
-  const io = {
-    ...{ environment, paths: controllerPaths(environment), program: ['etcd-wizard'], flags: {}, secrets: {} },
-    signal: new AbortController().signal,
-  } as unknown as CommandIo;
+  const io = fakeIo(cluster.path, { PATH: process.env.PATH ?? '' });
   const choose = async () => (await setUpChosenTimer(io, at('lab.yaml'))).map((line) => cluster.nameWords(line));
   expect(await choose()).toEqual([
     'This computer renews the certificates from now on. To end that:',

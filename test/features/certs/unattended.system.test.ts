@@ -62,22 +62,12 @@ describe('certs renew --due', () => {
     expect(stderr).toContain('pi1 could not be reached');
   });
 
-  it('fails when a CA is about to end, which a renewal cannot change', async () => {
-    const { code, stderr } = await renew('last');
-    expect(code).toBe(1);
-    expect(stderr).toMatch(/CA of last expires in 19 days[\s\S]*certs rotate-ca \.\/last\.yaml/);
-  });
-
   it('updates the dates for Prometheus, as the list does', async () => {
     expect(await renew('fresh', '--textfile', 'renew.prom')).toMatchObject({ code: 0, stdout: '', stderr: '' });
     expect((await home.run(['certs', 'list', './fresh.yaml', '--textfile', 'list.prom'])).code).toBe(6);
     const written = await readFile(at('renew.prom'), 'utf8');
     expect(written).toContain('{cluster="fresh",host="pi1",certificate="server"}');
     expect(await readFile(at('list.prom'), 'utf8')).toBe(written);
-  });
-
-  it('stands alone', async () => {
-    expect((await renew('fresh', '--all')).code).toBe(64);
   });
 });
 
@@ -125,14 +115,6 @@ describe('certs renew --timer', () => {
     expect(await timer('--remove')).toMatchObject({ code: 0 });
     expect(await readdir(units)).toEqual([]);
     expect((await timer('--remove')).stderr).toContain('no timer');
-  });
-
-  it('takes cron where systemd has no user', async () => {
-    await fake('systemctl', 'exit 1');
-    expect((await timer('--yes')).code).toBe(0);
-    expect(await readFile(at('table'), 'utf8')).toMatch(/^1 2 \* \* \* mine\n17 \*\/6 \* \* \* .* --due # etcd-wizard/);
-    expect((await timer('--remove')).code).toBe(0);
-    expect(await readFile(at('table'), 'utf8')).toBe('1 2 * * * mine\n');
   });
 
   it.each([

@@ -1,31 +1,44 @@
 /** `defrag` on a cluster in memory: plan, work, and what fills the database. */
-import { beforeEach, expect, it, vi } from 'vitest';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
 
-const cluster = new MemoryCluster();
+import { expect, it } from 'vitest';
+import { expectMenu } from '../../support/app.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
+import { hurryDeadlines } from '../../support/fast.ts';
+
+const cluster = new FakeCluster('serving');
 const { etcd } = cluster;
 const GIB = 2 ** 30;
 
-beforeEach(() => {
-  etcd.leader = 1n;
-  for (const member of etcd.members) Object.assign(member, { size: 2 ** 20, used: 2 ** 20, isDown: false });
-});
+const DEFRAG = 'defrag ./lab.yaml --yes';
 
-it('plans nothing for a small database, and brings a swollen one back, the leader last', async () => {
-  const shown = [
-    await cluster.show('defrag ./lab.yaml --dry-run'),
-    await cluster.show('defrag ./lab.yaml --dry-run --json'),
-    await cluster.show('defrag ./lab.yaml --yes'),
-  ];
+function swell(): void {
   for (const member of etcd.members) Object.assign(member, { size: GIB, used: GIB / 8 });
   etcd.revision = 20_000;
-  shown.push(await cluster.show('defrag ./lab.yaml --dry-run'), await cluster.show('defrag ./lab.yaml --yes'));
-  etcd.isFull = true;
-  shown.push(await cluster.show('defrag ./lab.yaml --yes'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('run.txt');
+}
+
+it('plans nothing for a small database', async () => {
+  await cluster.expectRun('defrag ./lab.yaml --dry-run', 0, 'No member of lab would get much space back.');
+  await cluster.expectRun('defrag ./lab.yaml --dry-run --json', 0, '"actions":[]');
 });
 
-it('shows what fills the database, by the beginnings of its keys', async () => {
+it('shrinks a swollen database, the leader last, but not in a dry run', async () => {
+  swell();
+  await cluster.expectRun('defrag ./lab.yaml --dry-run', 2, 'Plan for lab');
+  expect(cluster.lastChanges).toBe('');
+  await expect(await cluster.show(DEFRAG)).toMatchFileSnapshot('run.txt');
+});
+
+it('clears the alarm of a full database, unless the keys alone fill it', async () => {
+  etcd.isFull = true;
+  await cluster.expectRun(DEFRAG, 0, ['clear the alarm NOSPACE', 'etcd takes writes again.']);
+  Object.assign(etcd, { isFull: true, isCrammed: true });
+  await cluster.expectRun(DEFRAG, 1, [
+    'The database of pi1 is still full: its keys alone fill it.',
+    'quota-backend-bytes',
+  ]);
+});
+
+it('shows what fills the database, by key prefix', async () => {
   const shown = [await cluster.show('defrag ./lab.yaml --usage')];
   for (let index = 0; index < 22; index += 1) etcd.keys.set(`/registry/kind${index}/a`, 'x'.repeat(3000 - 100 * index));
   etcd.keys.set('/registry/kind0/b', 'x'.repeat(3000)).set('single', '');
@@ -36,36 +49,25 @@ it('shows what fills the database, by the beginnings of its keys', async () => {
   await expect(shown.join('\n')).toMatchFileSnapshot('usage.txt');
 });
 
-it('says what to do if it is interrupted, or if the keys alone fill the database', async () => {
-  for (const member of etcd.members) Object.assign(member, { size: GIB, used: GIB / 8 });
-  etcd.revision = 40_000;
-  const controller = new AbortController();
-  const { changes } = cluster.hosts.pi2;
-  const push = vi.spyOn(changes, 'push').mockImplementation((change) => {
-    if (change === 'etcd: defragment') controller.abort();
-    return Array.prototype.push.call(changes, change);
-  });
-  const shown = [await cluster.show('defrag ./lab.yaml --yes', { signal: controller.signal })];
-  push.mockRestore();
+it('can be interrupted, which health mentions until the next run has finished', async () => {
+  swell();
+  const stop = new AbortController();
+  etcd.onChange = (_, call) => call === 'defragment' && stop.abort();
+  const next = 'To go on from there: etcd-wizard defrag ./lab.yaml';
+  await cluster.expectRun(DEFRAG, 130, ['Interrupted. What was done stays.', next], { signal: stop.signal });
   const readHealth = () => cluster.show('health ./lab.yaml --once');
   expect(await readHealth()).toContain('Defragmentation has not finished. To continue: etcd-wizard defrag ./lab.yaml');
-  shown.push(await cluster.show('defrag ./lab.yaml --yes'));
+  await cluster.expectRun(DEFRAG, 0, 'pi1: 1.0 GiB before, 128 MiB now. pi2: 128 MiB, as before.');
   expect(await readHealth()).not.toContain('has not finished');
-  Object.assign(etcd, { isFull: true, isCrammed: true });
-  shown.push(await cluster.show('defrag ./lab.yaml --yes'));
-  Object.assign(etcd, { isFull: false, isCrammed: false });
-  await expect(shown.join('\n')).toMatchFileSnapshot('obstacles.txt');
 });
 
 it('names the command that continues it when a member goes down in the middle', async () => {
   etcd.isFull = true;
-  const { changes } = cluster.hosts.pi1;
-  const push = vi.spyOn(changes, 'push').mockImplementation((change) => {
-    if (change.startsWith('etcd: compact')) Object.assign(etcd.members[1] ?? {}, { isDown: true });
-    return Array.prototype.push.call(changes, change);
-  });
-  const shown = await cluster.show('defrag ./lab.yaml --yes').finally(() => push.mockRestore());
-  expect(shown).toMatch(/did not come together.*Then run this again:\s+etcd-wizard defrag \.\/lab\.yaml/s);
+  hurryDeadlines(200);
+  etcd.onChange = () => Object.assign(etcd.members[1] ?? {}, { isDown: true });
+  expect(await cluster.show(DEFRAG)).toMatch(
+    /did not come together.*Then run this again:\s+etcd-wizard defrag \.\/lab\.yaml/s,
+  );
 });
 
 it('finds all members from one endpoint, and repeats the flags in the commands that it names', async () => {
@@ -74,6 +76,11 @@ it('finds all members from one endpoint, and repeats the flags in the commands t
   Object.assign(etcd, { isFull: true, isCrammed: true });
   const flags = '--endpoints URL --cacert root/ca.pem --cert root/root.pem --key root/root-key.pem';
   const shown = await cluster.show(`defrag ${flags.replace('URL', etcd.members[0]?.clientUrl ?? '')} --yes`);
-  expect(shown).toContain('\npi2: etcd: defragment\n');
-  expect(shown).toContain(`  etcd-wizard defrag ${flags.replace('URL', 'https://127.0.0.1:ETCD-pi1')} --usage\n`);
+  expect(shown).toContain('\npi2: defragment\n');
+  expect(shown).toContain(`  etcd-wizard defrag ${flags.replace('URL', 'https://10.0.11.1:2379')} --usage\n`);
+});
+
+it('is offered by the plain menu', async () => {
+  await cluster.show('profile import ./lab.yaml --yes');
+  await expectMenu(cluster, ['free space'], 'No member of lab would get much space back.');
 });

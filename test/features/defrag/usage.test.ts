@@ -50,7 +50,7 @@ describe('what fills a database', () => {
   it('is known of keys with long names, too', async () => {
     const authority = await makeAuthority();
     const { certificatePem: cert, keyPem: key } = await authority.issue({ role: 'server', ipAddresses: ['127.0.0.1'] });
-    const etcd = new MemoryEtcd(() => {});
+    const etcd = new MemoryEtcd();
     const port = await etcd.start('pi1', { cert, key });
     const client = new EndpointClient(`https://127.0.0.1:${port}`, { caPem: authority.caPem });
     for (let n = 0; n < 900; n++) etcd.keys.set(`/pages/${n}?${'x'.repeat(2000)}`, '');

@@ -45,7 +45,7 @@ describe.skipIf(process.platform !== 'linux').each(shells())('a pause of a membe
   });
 
   it.each(['SIGKILL', 'SIGHUP'] as const)('ends by itself if the connection is gone by %s', async (signal) => {
-    const child = pause(1);
+    const child = pause(0.4);
     await vi.waitFor(() => expect(existsSync(join(folder, 'log'))).toBe(true), 5000);
     child.stdout?.destroy();
     child.kill(signal);

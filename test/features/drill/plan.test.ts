@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { DRILL } from '../../../src/features/drill/plan.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
+import type { Plan } from '../../../src/plan/types.ts';
 import { factsOf, healthyWorld, newWorld, rootFile, stopMember, stopsOf, type World } from '../../plan/fixtures.ts';
+import { changed, readPlan, stopAll, unplug } from '../plans.ts';
 
 const plan = ({ input }: World) => planCluster({ ...input, allowed: { postpones: true } }, DRILL);
 const steps = (world: World) => plan(world).actions.map(({ kind, host }) => `${kind} ${host}`);
@@ -98,3 +100,26 @@ describe('the plan of a drill', () => {
     expect(plan(world).findings.some(({ id }) => id === 'drill-control-plane')).toBe(topology === 'stacked');
   });
 });
+
+it.each<[string, () => Plan, string]>([
+  [
+    'refuses a cluster without a quorum',
+    () => plan(changed(healthyWorld(), stopAll)),
+    'STOP: homelab takes no changes now, so no member can be stopped.',
+  ],
+  [
+    'refuses while a host does not answer',
+    () => plan(changed(healthyWorld(), unplug('pi3'))),
+    'STOP: pi3 could not be reached.',
+  ],
+  [
+    'advises daily snapshots',
+    () => plan(healthyWorld()),
+    'The hosts save no snapshots by themselves, so one of the present data is tried out.',
+  ],
+  [
+    'names the leader',
+    () => plan(healthyWorld({ snapshots: {} })),
+    'stop etcd, the leader, for 10 s while a client writes',
+  ],
+])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

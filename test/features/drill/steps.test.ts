@@ -22,7 +22,7 @@ async function perform(
   answer: (etcd: MemoryEtcd) => Answer,
   { isCrammed = false, ...more }: Given = {},
 ) {
-  const etcd = Object.assign(new MemoryEtcd(() => undefined), { isCrammed });
+  const etcd = Object.assign(new MemoryEtcd(), { isCrammed });
   onTestFinished(async () => void (await etcd.stop()));
   const hosts = [];
   for (const [index, name] of ['pi1', 'pi2'].entries())
@@ -54,10 +54,13 @@ async function perform(
 }
 
 describe('the renewal', () => {
-  it.each([0, 1])('on a host whose check ends with %i', async (code) => {
-    expect(
-      await perform(tryRenewal, {}, () => () => ({ code, stderr: 'first\nVault is sealed.\n' })),
-    ).toMatchSnapshot();
+  it.each([
+    [0, 'renewal: works'],
+    [1, 'what: pi2 could not renew its certificates.\n    why: Vault is sealed.'],
+  ])('on a host whose check ends with %i', async (code, expected) => {
+    expect(await perform(tryRenewal, {}, () => () => ({ code, stderr: 'first\nVault is sealed.\n' }))).toContain(
+      expected,
+    );
   });
 
   const roles = { server: 'etcd', peer: 'etcd', client: 'etcd' };
@@ -150,7 +153,9 @@ describe('the restore', () => {
         );
         return { code, stdout: 'hash 0 [{"HashKV":{"header":{"revision":9},"hash":77}}]\n' };
       };
-    expect(await perform(tryRestore, { version: '3.5.16', snapshot }, answer)).toMatchSnapshot();
+    expect(await perform(tryRestore, { version: '3.5.16', snapshot }, answer)).toContain(
+      code === 0 ? 'comparison: equal' : 'The snapshot could not be verified on pi2: the check ended early.',
+    );
   });
 });
 
@@ -164,15 +169,19 @@ describe('the pause', () => {
       for (const line of ['@stopped', 'a warning']) onLine?.(line, 'stdout');
       return {};
     };
-    expect(await pause(() => answer)).toMatchSnapshot();
+    expect(await pause(() => answer)).toMatch(/line: a warning.*type: outage.*lost: 0/s);
   });
 
   it('starts the member if its script fails', async () => {
-    expect(await pause(() => () => ({ code: 1 }))).toMatchSnapshot();
+    expect(await pause(() => () => ({ code: 1 }))).toMatch(
+      /\n {2}- start\n.*its etcd could not be stopped and started again/s,
+    );
   });
 
   it('leaves the start to the host after an interruption', async () => {
-    expect(await pause(() => () => ({}), { signal: AbortSignal.abort() })).toMatchSnapshot();
+    const shown = await pause(() => () => ({}), { signal: AbortSignal.abort() });
+    expect(shown).toContain('Interrupted; pi2 starts its etcd again by itself.');
+    expect(shown).not.toContain('- start\n');
   });
 
   it('fails if an acknowledged key is gone', async () => {
@@ -180,10 +189,12 @@ describe('the pause', () => {
       etcd.keys.delete([...etcd.keys.keys()][0] ?? '');
       return {};
     };
-    expect((await pause(lose)).replace(/1 of \d+/, '1 of SOME')).toMatchSnapshot();
+    expect(await pause(lose)).toMatch(/1 of \d+ keys were lost while pi2 was away\./);
   });
 
   it('stops no member if nothing can be written', async () => {
-    expect(await pause(() => () => ({}), { isCrammed: true })).toMatchSnapshot();
+    const shown = await pause(() => () => ({}), { isCrammed: true });
+    expect(shown).toContain('Nothing can be written to homelab: etcd says: mvcc: database space exceeded.');
+    expect(shown).not.toContain('calls:');
   });
 });

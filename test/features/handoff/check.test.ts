@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createAppServices } from '../../../src/commands/app/services.ts';
 import { fakeIo } from '../../commands/app/fake-io.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { describeHost, FakeCluster } from '../../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster(['root', 'patroni']);
+const cluster = new FakeCluster('serving', { clients: ['root', 'patroni'] });
 
 it('says that a password could not be checked while no member answers', async () => {
-  const consumer = `{ kind: patroni, hosts: [{ address: 127.0.0.1, ssh: { port: ${cluster.hosts.other.port} } }] }`;
+  const consumer = `{ kind: patroni, hosts: [${JSON.stringify(describeHost('pi3'))}] }`;
   await cluster.configure(`consumers: [${consumer}]
 certificates: { clients: [{ commonName: root }, { commonName: patroni, anonymous: true }] }`);
   for (const member of cluster.etcd.members) member.isDown = true;
@@ -20,7 +20,7 @@ certificates: { clients: [{ commonName: root }, { commonName: patroni, anonymous
 it('installs on no host while one refuses the login', async () => {
   cluster.hosts.pi2.refusesLogins = true;
   const shown = await cluster.show('handoff etcdctl ./lab.yaml --install --accept-new-host-keys --yes');
-  expect(shown).toMatch(/\n✗ pi2, logging in: pi2 \(127\.0\.0\.1:SSH-pi2\) does not let USER in\.\n.*\n--- exit 1\n$/s);
+  expect(shown).toMatch(/\n✗ pi2, logging in: pi2 \(10\.0\.11\.2:SSH\) does not let USER in\.\n.*\n--- exit 1\n$/s);
   expect(shown).not.toContain('--- on the hosts');
 });
 

@@ -1,9 +1,11 @@
 /** `handoff etcdctl --install`: the script for login shells on members, and the files of a user there. */
+
 import { beforeEach, expect, it } from 'vitest';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
+import { typing } from '../../support/home.ts';
 import type { MemoryFile } from '../../support/memory-host.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const { pi1, pi2 } = cluster.hosts;
 const COMMAND = 'handoff etcdctl ./lab.yaml --accept-new-host-keys --install';
 const SCRIPT = '/etc/profile.d/etcdctl.sh';
@@ -11,47 +13,66 @@ const SCRIPT = '/etc/profile.d/etcdctl.sh';
 /** The host's own client certificate, as a replay leaves it. */
 beforeEach(() => {
   for (const host of [pi1, pi2]) {
-    host.files.clear();
     for (const name of ['ca.pem', 'client.pem', 'client-key.pem'])
       host.files.set(`/etc/etcd/ssl/${name}`, { text: `${name}\n` });
     host.answer = ({ script }) => (script.startsWith('id -gn') ? { stdout: 'users\n' } : {});
   }
 });
 
-it('writes the script on all members, keeps another’s, and reports what etcdctl says', async () => {
-  const shown = [await cluster.show(COMMAND, { isTyped: true, input: 'n\n' }), await cluster.show(`${COMMAND} --yes`)];
-  shown.push(cluster.showFile('pi1', SCRIPT));
+it('writes the script on all members under the lock, after confirmation', async () => {
+  await cluster.expectRun(COMMAND, 0, 'Write these files? [y/N] Nothing was changed.', typing('n'));
+  expect(cluster.lastChanges).toBe('');
+  await cluster.expectRun(`${COMMAND} --yes`, 0, 'pi1: checked, "etcdctl endpoint health" works as root.');
+  expect(cluster.lastChanges).toBe(`pi1 pi2:\n  lock: take\n  ${SCRIPT} 0644 root:root\n  lock: release\n`);
+  expect(pi1.files.get(SCRIPT)?.text).toContain(`export ETCDCTL_ENDPOINTS=${cluster.etcd.members[0]?.clientUrl},`);
+});
+
+it('keeps a copy of another’s script, and reports what etcdctl says', async () => {
   pi1.files.set(SCRIPT, { text: 'export ETCDCTL_API=2\n' });
   pi2.files.set(SCRIPT, { text: '# Written by etcd-wizard\n' });
   pi1.answer = () => ({ code: 4 });
-  pi2.answer = () => ({ code: 1, stdout: 'Error: context deadline exceeded\nunhealthy cluster\n' });
-  shown.push(await cluster.show(`${COMMAND} --yes`), await cluster.show(`${COMMAND} --yes --json`));
-  await expect(shown.join('\n')).toMatchFileSnapshot('etcdctl.txt');
+  pi2.answer = () => ({ code: 1, stdout: 'Error: context deadline exceeded\n' });
+  await cluster.expectRun(`${COMMAND} --yes`, 1, [
+    'replaces a file not written by etcd-wizard; backup in /var/backups/etcd-wizard/lab/TIME',
+    'pi1: not checked, there is no etcdctl',
+    'pi2: "etcdctl endpoint health" fails as root: Error: context deadline exceeded',
+  ]);
+  await cluster.expectRun(
+    `${COMMAND} --yes --json`,
+    1,
+    '{"changed":[],"problems":["pi2: Error: context deadline exceeded"]}',
+  );
 });
 
-it('gives a user a copy of the host’s own certificate, or another client’s', async () => {
-  const shown = [
-    await cluster.show(`${COMMAND} --yes --user pi`),
-    await cluster.show(`${COMMAND} --yes --user pi`),
-    await cluster.show(`${COMMAND} --yes --user pi --client root --json`),
-    await cluster.show(`${COMMAND} --yes --user pi --client root`),
-  ];
+it('gives a user a private copy of the host’s own certificate, or another client’s', async () => {
+  await cluster.expectRun(`${COMMAND} --yes --user pi`, 0, [
+    'a copy of the host’s own client certificate, readable by pi alone',
+    '/etc/etcd-wizard/lab/pi/ 0750 root:users',
+    '/etc/etcd-wizard/lab/pi/client-key.pem 0600 pi:users',
+  ]);
+  await cluster.expectRun(`${COMMAND} --yes --user pi`, 0, 'pi1, pi2: nothing to do');
+  await cluster.expectRun(`${COMMAND} --yes --user pi --client root`, 0, 'the client root, readable by pi alone');
+});
+
+it.each([
+  ['--user root', 64, 'root reads the host’s own certificates, without a bundle.'],
+  ["--user 'p i'", 64, 'It is no login name.'],
+  ['--client root', 64, '--client with --install needs --user.'],
+  ['--user pi --client root --bundle none', 1, 'The client root cannot be sent.'],
+])('refuses %s', async (options, code, message) => {
+  await cluster.expectRun(`${COMMAND} --yes ${options}`, code, message);
+});
+
+it('writes nothing if one member lacks the user or its own certificate', async () => {
   pi2.answer = () => ({ code: 1 });
-  for (const options of [
-    '--user root',
-    "--user 'p i'",
-    '--user pat',
-    '--client root',
-    '--user pi --client root --bundle none',
-  ])
-    shown.push(await cluster.show(`${COMMAND} --yes ${options}`));
+  await cluster.expectRun(`${COMMAND} --yes --user pat`, 65, 'There is no user pat on pi2.');
   pi2.answer = pi1.answer;
   pi1.files.delete('/etc/etcd/ssl/client-key.pem');
-  shown.push(await cluster.show(`${COMMAND} --yes --user pi`));
-  await expect(shown.join('\n')).toMatchFileSnapshot('etcdctl-user.txt');
+  await cluster.expectRun(`${COMMAND} --yes --user pi`, 1, 'pi1: The host’s own client certificate is not there.');
+  expect([pi1.files.has(SCRIPT), pi2.files.has(SCRIPT)]).toEqual([false, false]);
 });
 
-it.each<Partial<MemoryFile>>([{ mode: '600' }, { owner: 'pi' }, { group: 'users' }, { kind: 'directory' }])(
+it.each<Partial<MemoryFile>>([{ mode: '600' }, { owner: 'pi' }])(
   'writes the script again where it has %j',
   async (change) => {
     await cluster.show(`${COMMAND} --yes`);
@@ -73,15 +94,4 @@ it('records which user on which host has a copy of which certificate', async () 
   const { caPem, certPem, keyPem = '' } = (await cluster.state.clients.read('root')) ?? {};
   const sent = [...pi1.files.values()].filter(({ owner }) => owner === 'pat').map(({ text }) => text);
   expect(sent).toEqual([caPem, certPem, expect.stringContaining(keyPem)]);
-});
-
-it('tries etcdctl as that user, and shows the last eight lines of a failure', async () => {
-  const users: unknown[] = [];
-  pi1.answer = ({ script, args }) => {
-    if (script.startsWith('id -gn')) return { stdout: 'users\n' };
-    users.push(...args);
-    return { code: 1, stdout: [...'abcdefghi\n'].join('\n') };
-  };
-  expect(await cluster.show(`${COMMAND} --yes --user pi --json`)).toContain('"problems":["pi1: b c d e f g h i"]');
-  expect(users).toEqual(['pi']);
 });

@@ -1,8 +1,11 @@
 /** `handoff dns --install-hosts`: the block in /etc/hosts of the members. */
-import { beforeEach, expect, it } from 'vitest';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
 
-const cluster = new MemoryCluster();
+import { beforeEach, expect, it } from 'vitest';
+import { ADDRESSES, FakeCluster } from '../../support/fake-cluster.ts';
+import { typing } from '../../support/home.ts';
+import type { MemoryFile } from '../../support/memory-host.ts';
+
+const cluster = new FakeCluster('serving');
 const { pi1, pi2 } = cluster.hosts;
 const COMMAND = 'handoff dns ./lab.yaml --accept-new-host-keys --install-hosts';
 const setHosts = (text: string) => {
@@ -10,41 +13,61 @@ const setHosts = (text: string) => {
 };
 
 const resolveNames = () => {
-  for (const host of [pi1, pi2])
-    for (const name of ['etcd1.home', 'etcd2.home', 'two.home']) host.names.set(name, '127.0.0.1');
+  for (const { names } of [pi1, pi2])
+    names.set('etcd1.home', ADDRESSES.pi1).set('etcd2.home', ADDRESSES.pi2).set('two.home', ADDRESSES.pi2);
 };
 
 beforeEach(() => cluster.configure('', { pi1: 'dnsNames: [etcd1.home]', pi2: 'dnsNames: [etcd2.home, two.home]' }));
 
 it('is written beside other lines, takes its names out of those that conflict, and is undone by --remove', async () => {
-  setHosts('127.0.0.1 localhost\n10.0.11.9 Etcd1.home # old\n');
-  pi2.files.set('/etc/hosts', { text: '::1 localhost\n', mode: '600' });
-  for (const host of [pi1, pi2]) host.names.set('etcd1.home', '127.0.0.1').set('two.home', '10.0.11.9');
-  const shown = [await cluster.show(COMMAND, { isTyped: true, input: 'n\n' }), await cluster.show(`${COMMAND} --yes`)];
+  const before = '127.0.0.1 localhost\n10.0.11.9 Etcd1.home # old\n';
+  const read = () => cluster.nameWords(pi1.files.get('/etc/hosts')?.text ?? '');
+  setHosts(before);
+  await cluster.expectRun(
+    COMMAND,
+    0,
+    ['+ # BEGIN etcd-wizard lab', 'Write the block? [y/N] Nothing was changed.'],
+    typing('n'),
+  );
+  expect(read()).toBe(before);
+  pi1.names.set('two.home', '10.0.11.9');
+  await cluster.expectRun(`${COMMAND} --yes`, 1, [
+    'the old one is kept in /var/backups/etcd-wizard/lab/TIME',
+    'pi1: etcd2.home resolves to nowhere, not to 10.0.11.2.',
+    'pi1: two.home resolves to 10.0.11.9, not to 10.0.11.2.',
+  ]);
+  expect(read()).toBe(`127.0.0.1 localhost
+# etcd-wizard lab replaced: 10.0.11.9 Etcd1.home # old
+# BEGIN etcd-wizard lab
+10.0.11.1 etcd1.home
+10.0.11.2 etcd2.home two.home
+# END etcd-wizard lab
+`);
   resolveNames();
-  shown.push(await cluster.show(`${COMMAND} --yes`), await cluster.show(`${COMMAND} --yes --json`));
-  shown.push(cluster.showFile('pi1', '/etc/hosts'));
-  shown.push(await cluster.show(`${COMMAND} --remove --yes`), await cluster.show(`${COMMAND} --remove --yes --json`));
-  shown.push(cluster.showFile('pi1', '/etc/hosts'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('hosts.txt');
+  await cluster.expectRun(`${COMMAND} --yes`, 0, 'Checked: every name resolves to its member on all members.');
+  await cluster.expectRun(`${COMMAND} --remove --yes --json`, 0, '{"changed":["pi1","pi2"],"problems":[]}');
+  expect(read()).toBe(before);
 });
 
-it('is refused for a file that another program makes, and for marks that do not match', async () => {
-  const shown: string[] = [];
-  setHosts('');
-  resolveNames();
-  for (const file of [
+it.each<[MemoryFile, number, string]>([
+  [
     { text: '# BEGIN etcd-wizard lab\n127.0.0.1 localhost\n' },
-    { text: '', target: '/run/hosts' },
-    { text: '', kind: 'directory' as const },
-  ]) {
-    pi2.files.set('/etc/hosts', file);
-    shown.push(await cluster.show(`${COMMAND} --yes`));
-  }
-  pi1.files.delete('/etc/hosts');
-  pi2.files.delete('/etc/hosts');
-  shown.push(await cluster.show(`${COMMAND} --yes`));
+    65,
+    'The marks of etcd-wizard in /etc/hosts do not belong together.',
+  ],
+  [{ text: '', target: '/run/hosts' }, 1, 'It is a link to /run/hosts: another program makes it.'],
+  [{ text: '', kind: 'directory' }, 1, 'It could not be read as an ordinary file.'],
+])('is written nowhere if one host has %j', async (file, code, message) => {
+  setHosts('');
+  pi2.files.set('/etc/hosts', file);
+  await cluster.expectRun(`${COMMAND} --yes`, code, message);
+  expect(pi1.files.get('/etc/hosts')?.text).toBe('');
+});
+
+it('creates a file that is missing, and needs none without DNS names', async () => {
+  resolveNames();
+  await cluster.expectRun(`${COMMAND} --yes`, 0, '/etc/hosts 0644 root:root');
   await cluster.configure();
-  shown.push(await cluster.show(COMMAND), await cluster.show(`${COMMAND} --json`));
-  await expect(shown.join('\n')).toMatchFileSnapshot('hosts-refused.txt');
+  await cluster.expectRun(COMMAND, 0, 'Nothing is needed: no host of lab has DNS names');
+  await cluster.expectRun(`${COMMAND} --json`, 0, '{"changed":[],"problems":[]}');
 });

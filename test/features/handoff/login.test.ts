@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { encodeMessage, Message } from '../../../src/etcd/protobuf.ts';
 import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { describeHost, FakeCluster } from '../../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster(['root', 'patroni']);
+const cluster = new FakeCluster('serving', { clients: ['root', 'patroni'] });
 /** The role that marks users whose password a replay has made. */
 const LOGIN = 'etcd-wizard-:login';
 const INSTALL = 'handoff patroni ./lab.yaml --install --accept-new-host-keys';
@@ -29,7 +29,7 @@ function fakeUsers(isPasswordKnown: boolean): string[] {
 }
 
 beforeEach(() =>
-  cluster.configure(`consumers: [{ kind: patroni, hosts: [{ address: 127.0.0.1, ssh: { port: ${cluster.hosts.other.port} } }] }]
+  cluster.configure(`consumers: [{ kind: patroni, hosts: [${JSON.stringify(describeHost('pi3'))}] }]
 certificates: { clients: [{ commonName: root }, { commonName: patroni, anonymous: true }] }`),
 );
 afterEach(() => void vi.restoreAllMocks());

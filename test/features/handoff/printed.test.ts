@@ -1,42 +1,73 @@
 /** `handoff` without `--install`: what it prints, after a check of the members from here. */
-import { expect, it } from 'vitest';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
 
-const cluster = new MemoryCluster(['root', 'patroni']);
-const show = (line: string) => cluster.show(line.replace(' ', ' ./lab.yaml ').replace(/^/, 'handoff '));
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { expectMenu } from '../../support/app.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
+
+const cluster = new FakeCluster('serving', { clients: ['root', 'patroni'] });
+const handoff = (line: string, code: number, ...parts: string[]) =>
+  cluster.expectRun(`handoff ${line.replace(' ', ' ./lab.yaml ')}`, code, parts);
 
 it('says how many members answer, and why one does not', async () => {
-  const shown = [await show('etcdctl --format flags'), await show('etcdctl --no-check --format powershell')];
-  const [, second] = cluster.etcd.members;
-  if (second) second.isDown = true;
-  shown.push(await show('etcdctl --format profile'), await show('patroni --json'), await show('k3s --bundle none'));
-  if (second) second.isDown = false;
-  shown.push(await show('k3s --format env'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('printed.txt');
+  await handoff(
+    'etcdctl --format flags',
+    0,
+    'Checked from here: 2 of 2 endpoints answer with these files (client root).',
+  );
+  expect(await handoff('etcdctl --no-check --format powershell', 0, "$env:ETCDCTL_API = '3'")).not.toContain('Checked');
+  Object.assign(cluster.etcd.members[1] ?? {}, { isDown: true });
+  await handoff('etcdctl --format profile', 0, '1 of 2 endpoints answer', 'pi2: etcd says: no leader');
+  await handoff('patroni --json', 0, '{"kind":"patroni","format":"etcd3"', '"answered":1');
+  await handoff('k3s --bundle none', 0, 'Not checked: the certificate of the client root is not on this machine');
 });
 
 it('prints kubeadm’s file of a member only for static pods, and once their version and token are decided', async () => {
-  const shown = [await show('kubeadm --member pi1'), await show('kubeadm --member pi9')];
+  await handoff('kubeadm --member pi1', 1, 'The members of lab are no static pods.');
   await cluster.configure('runtime: static-pod');
-  shown.push(await show('kubeadm --member pi1 --format apiserver'), await show('kubeadm --member pi1'));
-  await cluster.configure('runtime: static-pod\netcd: { version: 3.5.24, token: lab-1 }', {
-    pi1: 'dnsNames: [pi1.lan]',
-  });
-  shown.push(await show('kubeadm --member pi1'), await show('kubeadm --member pi1 --format v1beta3'));
+  await handoff('kubeadm --member pi1 --format apiserver', 64, '--member has no form "apiserver".');
+  await handoff('kubeadm --member pi1', 1, 'The cluster’s token and version are not decided yet.');
+  await cluster.configure('runtime: static-pod\netcd: { version: 3.5.24, token: lab-1 }');
+  await handoff('kubeadm --member pi1', 0, 'imageTag: 3.5.24-0', 'value: lab-1', 'Only with a kubeadm before 1.36');
+  await handoff('kubeadm --member pi1 --format v1beta3', 0, 'initial-cluster-token: lab-1');
   await cluster.state.saveResolved({ token: 'decided', versions: { pi1: '3.6.1' } });
-  shown.push(await show('kubeadm --member pi1'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('printed-kubeadmcfg.txt');
+  await handoff('kubeadm --member pi1', 0, 'value: decided');
 });
 
-it('names the option that is missing beside another, or has no value', async () => {
-  const shown: string[] = [];
-  for (const options of [
-    'etcdctl --user pi',
-    'kubeadm --member pi1 --install',
-    'dns --remove',
-    "k3s --bundle ''",
-    "k3s --client ''",
-  ])
-    shown.push(await show(options));
-  await expect(shown.join('\n')).toMatchFileSnapshot('printed-refused.txt');
+it.each([
+  ['etcdctl --user pi', '--user belongs to --install.'],
+  ['kubeadm --member pi1 --install', '--member prints a file, --install copies others.'],
+  ['kubeadm --member pi9', 'lab has no member "pi9".'],
+  ['dns --remove', '--remove belongs to --install-hosts.'],
+  ["k3s --bundle ''", '--bundle needs a folder.'],
+  ["k3s --client ''", '--client needs a name.'],
+])('refuses %s', async (line, message) => {
+  await handoff(line, 64, message);
+});
+
+it('the plain menu saves a form, and replaces another one only after confirmation', async () => {
+  await cluster.show('profile import ./lab.yaml --yes');
+  const lines = [
+    'hand-offs',
+    'etcdctl',
+    'env',
+    'save',
+    '<',
+    'save',
+    'env.sh',
+    'profile',
+    'save',
+    'env.sh',
+    'y',
+    '<',
+    '<',
+  ];
+  await expectMenu(
+    cluster,
+    lines,
+    'eval "$(etcd-wizard handoff etcdctl lab)"',
+    '~/env.sh is there already and differs. Replace it?',
+  );
+  expect(await readFile(join(cluster.path, 'env.sh'), 'utf8')).toContain('etcd_wizard_own=');
 });

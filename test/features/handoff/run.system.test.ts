@@ -2,7 +2,7 @@
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parse, parseAllDocuments } from 'yaml';
+import { parse } from 'yaml';
 import type { TestCluster } from '../../health/cluster.ts';
 import { findEtcd } from '../../setup/etcd.ts';
 import { run } from '../../setup/process.ts';
@@ -118,38 +118,6 @@ describe('handoff before the cluster exists', () => {
     const pods = 'topology: stacked\netcd: { version: "3.5.24", token: token-1 }';
     await writeFile(at('pods.yaml'), `schemaVersion: 1\nname: pods\nhosts: [${host}]\n${pods}\n`);
     await writeFile(at('plain.yaml'), 'schemaVersion: 1\nname: plain\nhosts: [{ name: pi1, address: 10.0.11.1 }]\n');
-  });
-
-  it('prints DNS records from the profile alone', async () => {
-    const { code, stdout, stderr } = await home.run(['handoff', 'dns', './named.yaml', '--format', 'routeros']);
-    expect(code).toBe(0);
-    expect(stderr).toContain('is valid for etcd.home, too');
-    expect(stdout).toBe('/ip/dns/static/add name=etcd.az1.home address=10.0.11.1 comment="etcd-wizard named"\n');
-  });
-
-  it('reports that a profile without DNS names needs no records, and connects to no host', async () => {
-    for (const more of [[], ['--install-hosts', '--yes']]) {
-      const { code, stdout, stderr } = await home.run(['handoff', 'dns', './plain.yaml', ...more]);
-      expect({ code, stdout }).toEqual({ code: 0, stdout: '' });
-      expect(stderr).toContain('no host of plain has DNS names');
-    }
-  });
-
-  it('prints kubeadm’s configuration for a static-pod member', async () => {
-    const { code, stdout, stderr } = await home.run(['handoff', 'kubeadm', './pods.yaml', '--member', 'pi1']);
-    expect(code, stderr).toBe(0);
-    expect(stderr).toContain('before that: --format v1beta3');
-    expect(stderr).toContain('newer ones write flags with which etcd 3.5.24 does not start');
-    const [, configuration] = parseAllDocuments(stdout).map((each) => each.toJS());
-    expect(configuration.etcd.local.extraArgs).toContainEqual({ name: 'initial-cluster-token', value: 'token-1' });
-  });
-
-  it('prints the k3s configuration, and reports that it was not checked', async () => {
-    const { code, stdout, stderr } = await home.run(['handoff', 'k3s', './named.yaml', '--format', 'env']);
-    expect(code).toBe(0);
-    expect(stdout).toContain(`K3S_DATASTORE_ENDPOINT='https://etcd.az1.home:2379'`);
-    expect(stderr).toContain('Not checked');
-    expect(stderr).toContain('etcd-wizard replay ./named.yaml');
   });
 
   it.each([

@@ -1,83 +1,82 @@
 /** `health` of a cluster in memory: what it says, and its exit code. */
-import { rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
-import type { ClusterHealth } from '../../../src/health/types.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { expect, it, vi } from 'vitest';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const { etcd, hosts } = cluster;
 const HEALTH = 'health ./lab.yaml';
 
-/** Without what differs from run to run, and of JSON only the judgement. */
-const show = async (...given: Parameters<typeof cluster.show>) =>
-  (await cluster.show(...given))
-    .replaceAll(/ +\d+(?:\.\d)? ms +/g, '  LATENCY  ')
-    .replaceAll(/DATE \d\d:\d\d/g, 'MOMENT')
-    .replaceAll(/^\{"state":"(?!unknown).*$/gm, (line) => {
-      const { state, quorum, members, remarks } = JSON.parse(line) as ClusterHealth;
-      return JSON.stringify({
-        state,
-        quorum,
-        members: members.map(({ name, role, up }) => ({ name, role, up })),
-        remarks,
-      });
-    });
+const show = async (line: string) => (await cluster.show(line)).replaceAll(/ +\d+(?:\.\d)? ms +/g, '  LATENCY  ');
 
-it('tells a healthy cluster from one without a member, without a quorum and without an answer', async () => {
-  const shown = [await show(HEALTH), await show(`${HEALTH} --json`)];
-  const [pi1, pi2] = etcd.members;
-  Object.assign(pi2 ?? {}, { isDown: true });
-  shown.push(await show(HEALTH), await show(`${HEALTH} --json`));
-  Object.assign(pi1 ?? {}, { isDown: true });
-  shown.push(await show(HEALTH));
-  for (const member of etcd.members) Object.assign(member, { isDown: false });
+it('reports a cluster that is healthy, degraded or without a quorum, each with its exit code', async () => {
+  const shown = [await show(HEALTH)];
+  for (const member of etcd.members.toReversed()) {
+    member.isDown = true;
+    shown.push(await show(HEALTH));
+  }
   await expect(shown.join('\n')).toMatchFileSnapshot('run.txt');
+  await cluster.expectRun(`${HEALTH} --json`, 1, '{"state":"no-quorum","quorum":"0 of 2 up, quorum lost: 2 needed"');
 });
 
-it('checks the cluster that is meant: a profile, addresses, or the only saved one', async () => {
-  cluster.clear('.config');
-  const exported = await cluster.pin(['certs', 'export', './lab.yaml', '--client', 'root', '--out', 'root']);
-  expect(exported.code, exported.stderr).toBe(0);
+it('checks the endpoints of flags or of etcdctl’s variables', async () => {
+  await cluster.show('certs export ./lab.yaml --client root --out root');
   const url = etcd.members[0]?.clientUrl ?? '';
   const files = '--cacert root/ca.pem --cert root/root.pem --key root/root-key.pem';
-  const shown = [
-    await show(`health --endpoints ${url} ${files}`),
-    await show(`health ./lab.yaml --endpoints ${url}`),
-    await show('health', { env: { ETCDCTL_ENDPOINTS: url, ETCDCTL_CACERT: 'root/none.pem' } }),
-  ];
-  await cluster.pin(['profile', 'import', './lab.yaml', '--yes']);
-  shown.push(await show('health'));
-  await cluster.pin(['profile', 'import', './lab.yaml', '--name', 'attic', '--yes']);
-  shown.push(await show('health'), await show('health attic'), await show('health attic --json'));
-  await expect(shown.join('\n')).toMatchFileSnapshot('target.txt');
+  await cluster.expectRun(
+    `health --endpoints ${url} ${files}`,
+    0,
+    '1 of 2 up, 1 not looked at; the cluster has a quorum',
+  );
+  const env = { ETCDCTL_ENDPOINTS: url, ETCDCTL_CACERT: 'root/none.pem' };
+  await cluster.expectRun('health', 65, 'root/none.pem cannot be used.', { env });
+});
+
+it('checks the only saved cluster, and refuses to guess among several', async () => {
+  await cluster.show('profile import ./lab.yaml --yes');
+  await cluster.expectRun('health', 0, '● healthy 2 of 2 up');
+  await cluster.show('profile import ./lab.yaml --name attic --yes');
+  await cluster.expectRun(
+    'health',
+    64,
+    'Which cluster? 2 are saved. Next: etcd-wizard health attic etcd-wizard health lab',
+  );
+  await cluster.expectRun('health attic', 6, 'No client certificate of attic is on this machine.');
+  await cluster.expectRun('health attic --json', 6, '{"state":"unknown","members":[],"error":{"code":"not-looked"');
 });
 
 it('reports what the hosts do by themselves', async () => {
   await cluster.configure('snapshots: { every: 1d, keep: 3 }\nnotify: { to: "ntfy:https://ntfy.example/lab" }');
-  await cluster.pin(['certs', 'list', './lab.yaml', '--accept-new-host-keys']);
+  await cluster.run(['certs', 'list', './lab.yaml', '--accept-new-host-keys']);
   const now = Math.floor(Date.now() / 1000);
   hosts.pi1.answer = () => ({ stdout: `ok ${now} Saved revision 7.\n` });
   hosts.pi2.answer = () => ({ stdout: `failed ${now} The disk is full.\n` });
-  const shown = [await show(HEALTH)];
-  await cluster.configure();
-  await expect(shown.join('\n')).toMatchFileSnapshot('hosts.txt');
+  await cluster.expectRun(HEALTH, 0, [
+    'pi2: its host saves no snapshots now. The disk is full.',
+    'pi2: its host could not write to you now. The disk is full.',
+    'The hosts last looked after each other at',
+  ]);
 });
 
 it('goes on until it is interrupted', async () => {
-  const signal = AbortSignal.timeout(1500);
-  const options = { signal };
-  const { code, stdout } = await cluster.pin([...HEALTH.split(' '), '--watch', '--interval', '0.2'], options);
+  const stop = new AbortController();
+  const before = etcd.calls;
+  await show(HEALTH);
+  const perCheck = etcd.calls - before;
+  const running = cluster.run([...HEALTH.split(' '), '--watch', '--interval', '0.2'], { signal: stop.signal });
+  // Until the third check has begun.
+  await vi.waitFor(() => expect(etcd.calls).toBeGreaterThan(before + 3 * perCheck), { timeout: 20_000, interval: 10 });
+  stop.abort();
+  const { code, stdout } = await running;
   expect(code).toBe(0);
   expect(stdout.match(/^● healthy/gm)?.length).toBeGreaterThan(1);
 });
 
 it('does not take damaged records for a lost quorum', async () => {
-  const damaged = join(cluster.state.folder, 'issued.json');
-  await writeFile(damaged, '{');
-  const shown = [await show(HEALTH), await show(`${HEALTH} --json`)];
-  await rm(damaged);
-  await expect(shown.join('\n')).toMatchFileSnapshot('damaged.txt');
+  await writeFile(join(cluster.state.folder, 'issued.json'), '{');
+  await cluster.expectRun(HEALTH, 6, 'issued.json is damaged.');
+  await cluster.expectRun(`${HEALTH} --json`, 6, '{"state":"unknown"');
 });
 
 it('notes when the cluster was last healthy, for the doctor', async () => {

@@ -2,8 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { describeQuorum } from '../../../src/features/members/plan.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
 import type { Plan } from '../../../src/plan/types.ts';
-import { factsOf, filesOf, healthyWorld, on, stopMember, stopsOf, type World } from '../../plan/fixtures.ts';
-import { planMembers, planMemberUpdate } from '../plans.ts';
+import {
+  DAY,
+  factsOf,
+  filesOf,
+  healthyWorld,
+  on,
+  readyFacts,
+  stopMember,
+  stopsOf,
+  type World,
+} from '../../plan/fixtures.ts';
+import { adoptedWorld } from '../../plan/worlds.ts';
+import { changed, planMembers, planMemberUpdate, readPlan } from '../plans.ts';
 
 const steps = ({ actions }: Plan) => actions.map(({ round = 1, kind, host }) => `${round} ${kind} ${host}`);
 
@@ -168,3 +179,72 @@ describe('the steps of a change of members', () => {
     expect(stopsOf(planMembers(world, change)).split(' ')[0]).toBe(stops);
   });
 });
+
+/** A fourth host becomes a member. @param leavingId of the member that it replaces */
+function join(world: World, leavingId?: string, more: object = {}): Plan {
+  const { input } = world;
+  const host = { ...input.profile.hosts[0], name: 'pi4', address: '10.0.41.1', dnsNames: [] };
+  const stay = input.profile.hosts.filter(({ name }) => name !== leavingId);
+  input.profile = { ...input.profile, hosts: [...stay, host] as typeof input.profile.hosts };
+  input.facts = [...input.facts.filter((facts) => facts.host !== leavingId), readyFacts(input.profile, 'pi4')];
+  return planMembers(world, { joins: 'pi4', ...(leavingId && { leavingId }), ...more });
+}
+
+/** An earlier run was interrupted after it had announced the fourth host. */
+const announced =
+  (name: string, isLearner: boolean) =>
+  ({ input: { observed } }: World) =>
+    observed?.members.push({ id: '44', name, isLearner, peerUrls: ['https://10.0.41.1:2380'], clientUrls: [] });
+
+it.each<[string, () => Plan, string]>([
+  [
+    'warns if a working member is replaced',
+    () => join(healthyWorld(), 'pi3', { leavingServes: true }),
+    'pi3 works, and is replaced all the same.',
+  ],
+  [
+    'names the quorum meanwhile',
+    () => join(healthyWorld(), 'pi3'),
+    'Meanwhile 2 of 2 are needed, so none may fail; afterwards 2 of 3 are needed, so 1 may fail.',
+  ],
+  [
+    'warns of a former host that is off',
+    () => join(healthyWorld(), 'pi3', { retires: { name: 'pi3', address: '10.0.31.1' } }),
+    'pi3 could not be reached or inspected, so its etcd is not taken down there.',
+  ],
+  [
+    'continues with a member that was announced',
+    () => join(changed(healthyWorld(), announced('', true))),
+    'pi4 start the member It is not running. pi4 give it its vote',
+  ],
+  [
+    'continues with a member that has its vote',
+    () => join(changed(healthyWorld(), announced('pi4', false))),
+    'pi4 start the member',
+  ],
+  [
+    'refuses a member beside adopted ones',
+    () => join(adoptedWorld()),
+    'STOP: pi1, pi2 and pi3 still run as they were built.',
+  ],
+  [
+    'names a member that is left as it is',
+    () =>
+      planMembers(
+        changed(healthyWorld(), ({ input }) => [input.profile.hosts, input.facts].map((list) => list.splice(2))),
+        { leavingId: 'pi3', leavingServes: true, skipped: ['pi2'] },
+      ),
+    'pi2 does not answer, and is left as it is. pi3 can leave all the same.',
+  ],
+  [
+    'moves the peer port and renews what is due',
+    () =>
+      planMemberUpdate(
+        changed(healthyWorld(), ({ input }) => {
+          input.profile.etcd.peerPort = 2390;
+          input.now += 1700 * DAY;
+        }),
+      ),
+    'change its peer URL in the cluster to https://10.0.21.1:2390',
+  ],
+])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

@@ -1,26 +1,30 @@
 /** Whether a member may join or leave, by what servers in the place of etcd answer. */
+
 import { afterEach, expect, it } from 'vitest';
 import type { ConvergeOptions } from '../../../src/engine/options.ts';
 import type { MemberChange } from '../../../src/features/members/plan.ts';
 import { settleMembers } from '../../../src/features/members/settle.ts';
 import { formatOutcome } from '../../engine/outcome.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
-import { type FakeMembers, serveMembers } from '../../health/fake-members.ts';
+import { MemoryEtcd } from '../../support/memory-etcd.ts';
 
-let members: FakeMembers | undefined;
-afterEach(() => members?.close());
+const etcd = new MemoryEtcd();
+afterEach(() => etcd.reset());
 
-/** @param newcomers only the profile knows of them */
+/** @param list a name alone serves; "pi2 off" and "pi4 learner" have that state @param newcomers only the profile knows of them */
 async function settle(list: readonly string[], newcomers: readonly string[], change: Partial<MemberChange>) {
-  // Closed only when the members have their ports.
-  const absent = await serveMembers(newcomers);
-  members = await serveMembers(list).finally(absent.close);
-  const hosts = [...members.ports, ...absent.ports].map(([name, clientPort]) => ({
-    name,
-    address: '127.0.0.1',
-    clientPort,
-    peerPort: 1000 + Number(name.slice(2)),
-  }));
+  const hosts = [];
+  for (const [name = '', state] of [...list, ...newcomers].map((each) => each.split(' '))) {
+    hosts.push({
+      name,
+      address: '127.0.0.1',
+      clientPort: await etcd.start(name),
+      peerPort: 1000 + Number(name.slice(2)),
+    });
+    Object.assign(etcd.members.at(-1) ?? {}, { isLearner: state === 'learner', isDown: state === 'off' });
+  }
+  etcd.members.splice(list.length);
+  for (const name of newcomers) await etcd.halt(name);
   const options: Partial<ConvergeOptions> = {
     profile: profileOf({ hosts }),
     profileName: 'homelab',

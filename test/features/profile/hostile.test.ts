@@ -115,7 +115,7 @@ it.each<[name: string, value: string, fields: readonly string[]]>([
 ])('replay refuses %s in all profile fields at once, and escapes the value', async (_name, value, fields) => {
   await writeFile(join(home.path, 'hostile.yaml'), filled(value));
   for (const json of [[], ['--json']]) {
-    const result = await home.pin(['replay', './hostile.yaml', '--yes', ...json]);
+    const result = await home.run(['replay', './hostile.yaml', '--yes', ...json]);
     expect(result.code).toBe(65);
     const output = json.length > 0 ? result.stdout : result.stderr;
     expect(RAW.exec(output)).toBeNull();
@@ -144,7 +144,7 @@ it.each([
 ])('plan refuses %j in etcd.extraArgs', async (flag) => {
   const profile = { schemaVersion: 1, name: 'lab', hosts: [{ name: 'pi1', address: '127.0.0.9' }] };
   await writeFile(join(home.path, 'flag.yaml'), JSON.stringify({ ...profile, etcd: { extraArgs: { [flag]: 'x' } } }));
-  const result = await home.pin(['plan', './flag.yaml']);
+  const result = await home.run(['plan', './flag.yaml']);
   expect(result.code, result.stderr).toBe(65);
   expect(result.stderr).toContain('etcd.extraArgs');
   expect(RAW.exec(result.stderr)).toBeNull();

@@ -1,4 +1,5 @@
 /** A whole cluster goes to another computer in one file. */
+
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +9,10 @@ import type { CommandIo } from '../../../src/frontends/io.ts';
 import { readProfile } from '../../../src/profile/read.ts';
 import { isPacked, openCluster, type PackedCluster, sealCluster } from '../../../src/state/pack.ts';
 import { rebuildCommand } from '../../../src/state/rebuild-command.ts';
+import { cheapenScrypt } from '../../support/fast.ts';
 import { Home } from '../../support/home.ts';
+
+cheapenScrypt();
 
 const saved = join(import.meta.dirname, '../../compatibility/state-616d8f1');
 const state = '.local/state/etcd-wizard/homelab';
@@ -29,7 +33,7 @@ it('export --with-state and import move a cluster to another computer', async ()
   const mine = newHome('correct horse', true);
   mkdirSync(join(mine.path, state, 'copies'));
   writeFileSync(join(mine.path, state, 'copies/password'), 'knownToTheSender');
-  const exported = await mine.pin(['profile', 'export', 'homelab', 'all', '--with-state', ...WITH]);
+  const exported = await mine.run(['profile', 'export', 'homelab', 'all', '--with-state', ...WITH]);
   expect(exported, exported.stderr).toMatchObject({ code: 0 });
   const file = join(mine.path, 'all');
   expect(statSync(file).mode & 0o777).toBe(0o600);
@@ -40,28 +44,28 @@ it('export --with-state and import move a cluster to another computer', async ()
 
   const other = newHome('correct horse');
   writeFileSync(join(other.path, 'all'), bytes);
-  const renamed = await other.pin(['profile', 'import', 'all', '--name', 'other', '--yes', ...WITH]);
+  const renamed = await other.run(['profile', 'import', 'all', '--name', 'other', '--yes', ...WITH]);
   expect(renamed).toMatchObject({ code: 64, stderr: expect.stringContaining('keeps its name, homelab') });
   expect(existsSync(join(other.path, state))).toBe(false);
-  const imported = await other.pin(['profile', 'import', 'all', '--yes', ...WITH]);
+  const imported = await other.run(['profile', 'import', 'all', '--yes', ...WITH]);
   expect(imported, imported.stderr).toMatchObject({ code: 0 });
   expect(imported.stderr).toContain('would reach:');
   expect(imported.stderr).toContain('Whoever made it can read future copies');
   expect(readFileSync(join(other.path, state, 'ca-key.pem'), 'utf8')).toBe(key);
   expect(statSync(join(other.path, state, 'ca-key.pem')).mode & 0o777).toBe(0o600);
-  expect((await other.pin(['profile', 'validate', 'homelab'])).code).toBe(0);
+  expect((await other.run(['profile', 'validate', 'homelab'])).code).toBe(0);
   // Nothing is replaced.
-  const again = await other.pin(['profile', 'import', 'all', ...WITH]);
+  const again = await other.run(['profile', 'import', 'all', ...WITH]);
   expect(again).toMatchObject({ code: 65, stderr: expect.stringContaining('already a saved profile named homelab') });
 });
 
 it('import refuses a wrong passphrase and a damaged file, and writes nothing', async () => {
   const mine = newHome('correct horse', true);
-  await mine.pin(['profile', 'export', 'homelab', 'all', '--with-state', ...WITH]);
+  await mine.run(['profile', 'export', 'homelab', 'all', '--with-state', ...WITH]);
   const bytes = readFileSync(join(mine.path, 'all'));
   const other = newHome('wrong horse');
   writeFileSync(join(other.path, 'all'), bytes);
-  const refused = await other.pin(['profile', 'import', 'all', ...WITH]);
+  const refused = await other.run(['profile', 'import', 'all', ...WITH]);
   expect(refused).toMatchObject({
     code: 65,
     stderr: expect.stringMatching(/all could not be opened\.\n.*The passphrase is wrong/),
@@ -80,7 +84,7 @@ it.each(['x', 'seven 7', 'aaaaaaaaaaaa', 'abababababab'])(
       ['snapshot', 'save', 'homelab', '--with-state', ...WITH],
       ['replay', 'homelab', '--yes', '--encrypt-ca', '--ca-passphrase-file', 'secret'],
     ])
-      expect(await home.pin(args)).toMatchObject({ code: 65, stderr: expect.stringContaining('too easy to guess') });
+      expect(await home.run(args)).toMatchObject({ code: 65, stderr: expect.stringContaining('too easy to guess') });
     expect(existsSync(join(home.path, 'all'))).toBe(false);
   },
 );
@@ -91,27 +95,27 @@ it('import opens a file with a short passphrase', async () => {
   writeFileSync(join(mine.path, 'all'), await sealCluster({ name: 'homelab', profile, files: {} }, 'x'));
   rmSync(join(mine.path, '.config'), { recursive: true });
   rmSync(join(mine.path, '.local'), { recursive: true });
-  const imported = await mine.pin(['profile', 'import', 'all', '--yes', ...WITH]);
+  const imported = await mine.run(['profile', 'import', 'all', '--yes', ...WITH]);
   expect(imported, imported.stderr).toMatchObject({ code: 0 });
 });
 
 it('snapshot save --with-state asks for the passphrase before it contacts a host', async () => {
-  const saved = await newHome('correct horse', true).pin(['snapshot', 'save', 'homelab', '--with-state', '--json']);
+  const saved = await newHome('correct horse', true).run(['snapshot', 'save', 'homelab', '--with-state', '--json']);
   expect(saved).toMatchObject({ code: 64, stdout: expect.stringContaining('--passphrase-file FILE') });
   expect(saved.stdout).not.toContain('connecting');
 });
 
 it('export writes the plain profile without --with-state, and says that a passphrase was not used', async () => {
   const home = newHome('correct horse', true);
-  const plain = await home.pin(['profile', 'export', 'homelab']);
-  const given = await home.pin(['profile', 'export', 'homelab', ...WITH]);
+  const plain = await home.run(['profile', 'export', 'homelab']);
+  const given = await home.run(['profile', 'export', 'homelab', ...WITH]);
   expect(given).toMatchObject({ code: 0, stdout: plain.stdout, stderr: expect.stringContaining('was not used') });
 });
 
 it('export --with-state says that nothing is recorded of a cluster yet', async () => {
   const home = newHome('correct horse', true);
   rmSync(join(home.path, state), { recursive: true });
-  const exported = await home.pin(['profile', 'export', 'homelab', 'all', '--with-state', ...WITH]);
+  const exported = await home.run(['profile', 'export', 'homelab', 'all', '--with-state', ...WITH]);
   expect(exported).toMatchObject({ code: 65, stderr: expect.stringContaining('neither a CA nor records of homelab') });
   expect(existsSync(join(home.path, 'all'))).toBe(false);
 });
@@ -119,7 +123,7 @@ it('export --with-state says that nothing is recorded of a cluster yet', async (
 it('import refuses a pipe at once', async () => {
   const home = new Home();
   execFileSync('mkfifo', [join(home.path, 'pipe')]);
-  expect(await home.pin(['profile', 'import', 'pipe'])).toMatchObject({
+  expect(await home.run(['profile', 'import', 'pipe'])).toMatchObject({
     code: 65,
     stderr: expect.stringContaining('no ordinary file'),
   });
@@ -139,7 +143,7 @@ async function importChanged(change: Partial<PackedCluster>, files: Record<strin
     },
   };
   writeFileSync(join(home.path, 'all'), await sealCluster(packed, 'correct horse'));
-  return { home, result: await home.pin(['profile', 'import', 'all', ...flags, ...WITH]) };
+  return { home, result: await home.run(['profile', 'import', 'all', ...flags, ...WITH]) };
 }
 
 it('import refuses the CA of a cluster with the profile of another one, and writes nothing', async () => {
@@ -155,7 +159,7 @@ it('import leaves a CA alone whose profile is gone', async () => {
   const { home } = await importChanged({});
   rmSync(join(home.path, '.config'), { recursive: true });
   const key = readFileSync(join(home.path, state, 'ca-key.pem'), 'utf8');
-  const refused = await home.pin(['profile', 'import', 'all', '--yes', ...WITH]);
+  const refused = await home.run(['profile', 'import', 'all', '--yes', ...WITH]);
   expect(refused).toMatchObject({ code: 65, stderr: expect.stringContaining(`${join(home.path, state)} has its CA.`) });
   expect(refused.stderr).toContain('There is already a cluster named homelab on this computer.');
   expect(readFileSync(join(home.path, state, 'ca-key.pem'), 'utf8')).toBe(key);
@@ -215,21 +219,21 @@ it.each<[how: string, bytes: Buffer, why: string]>([
 ])('import names the cause if a packed file %s', async (_how, bytes, why) => {
   const home = newHome('correct horse');
   writeFileSync(join(home.path, 'all'), bytes);
-  const refused = await home.pin(['profile', 'import', 'all', '--yes', ...WITH]);
+  const refused = await home.run(['profile', 'import', 'all', '--yes', ...WITH]);
   expect(refused).toMatchObject({ code: 65, stderr: expect.stringContaining(why) });
 });
 
 it('export --with-state asks before it replaces a file, and takes no empty passphrase', async () => {
   const mine = newHome('correct horse', true);
   const type = (input: string, ...more: string[]) =>
-    mine.pin(['profile', 'export', 'homelab', 'all', '--with-state', ...more], {
+    mine.run(['profile', 'export', 'homelab', 'all', '--with-state', ...more], {
       isTyped: true,
       input,
       env: { TERM: 'dumb' },
     });
   writeFileSync(join(mine.path, 'all'), 'mine');
-  await type('n\n');
-  await type('\n', '--yes');
+  expect((await type('n\n')).stderr).toContain('Replace');
+  expect((await type('\n', '--yes')).code).not.toBe(0);
   const mistyped = { isTyped: true, input: 'correct horse\ncorrect house\n' };
   const { stderr } = await mine.run(['profile', 'export', 'homelab', 'all', '--with-state', '--yes'], mistyped);
   expect(stderr).toMatch(/Once more: .*✗ The two passphrases differ\. Nothing was written\.\n$/s);

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { RESTART } from '../../../src/features/restart/run.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
+import type { Plan } from '../../../src/plan/types.ts';
 import { factsOf, healthyWorld, newWorld, stopMember, stopsOf, type World } from '../../plan/fixtures.ts';
+import { changed, firstHosts, readPlan, unplug } from '../plans.ts';
 
 const plan = ({ input }: World) => planCluster({ ...input, allowed: { postpones: true } }, RESTART);
 const steps = (world: World) => plan(world).actions.map(({ kind, host }) => `${kind} ${host}`);
@@ -33,3 +35,16 @@ describe('a restart', () => {
     });
   });
 });
+
+it.each<[string, () => Plan, string]>([
+  [
+    'warns of the outage of a single member',
+    () => plan(healthyWorld(firstHosts(1))),
+    'The cluster will be away for some seconds while pi1 restarts.',
+  ],
+  [
+    'refuses while a host does not answer',
+    () => plan(changed(healthyWorld(), unplug('pi3'))),
+    'STOP: pi3 could not be reached.',
+  ],
+])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

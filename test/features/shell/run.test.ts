@@ -3,9 +3,9 @@ import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { pretendPlatform } from '../../setup/platform.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster(['root', 'backup']);
+const cluster = new FakeCluster('serving', { clients: ['root', 'backup'] });
 const at = (name: string) => join(cluster.path, name);
 const writeProgram = async (name: string, text: string) => {
   await writeFile(at(name), `#!/bin/sh\n${text}\n`);

@@ -1,22 +1,23 @@
 /** A cluster's data in a file, and back again: `snapshot save`, `show` and `restore-keys`, on a cluster in memory. */
+
 import { chmod, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
+import { cheapenScrypt } from '../../support/fast.ts';
+import { type CommandOptions, typing } from '../../support/home.ts';
 
-const cluster = new MemoryCluster();
+cheapenScrypt();
+
+const cluster = new FakeCluster('serving');
 const { etcd } = cluster;
 const { pi1, pi2 } = cluster.hosts;
 const bin = join(cluster.path, 'bin');
 const env = { PATH: `${bin}:${process.env.PATH}` };
 const SAVE = 'snapshot save ./lab.yaml --accept-new-host-keys';
 
-/** Without what differs from run to run: hosts connect in any order. */
-const show = async (line: string, options = {}) =>
-  (await cluster.show(line, { env, ...options }))
-    .replaceAll(/DATE[ T]\d\d:\d\d(:\d\d\.\d{3}Z)?/g, 'MOMENT')
-    .replaceAll(/"elapsedMs":\d+/g, '"elapsedMs":MS')
-    .replaceAll(/^\{"type":"host".*\n/gm, '');
+const save = (options: string, code: number, parts: string | string[], more: CommandOptions = {}) =>
+  cluster.expectRun(`${SAVE} ${options}`, code, parts, { env, ...more });
 
 /** This machine has no tools of etcd, whatever is installed here. */
 beforeEach(async () => {
@@ -28,10 +29,7 @@ beforeEach(async () => {
 });
 
 beforeEach(() => {
-  pi2.refusesLogins = false;
-  for (const member of etcd.members) member.isDown = false;
   for (const host of [pi1, pi2]) host.answer = () => ({ code: 71, stdout: 'missing etcdctl\n' });
-  etcd.keys.clear();
   for (const key of ['app/a', 'app/b', 'app/c', 'other']) etcd.keys.set(key, `${key} before`);
 });
 
@@ -44,51 +42,62 @@ const restoreTo =
     return { stdout: `hash 0 ${JSON.stringify(said)}\n` };
   };
 
-it('saves what a follower has, and tries it out where etcd’s tools are', async () => {
-  const shown = [await show(SAVE), await show(`${SAVE} --to saved --json`)];
+it('saves what a follower has, and says that it could not be tried out', async () => {
+  const shown = await cluster.show(SAVE, { env });
+  await expect(shown).toMatchFileSnapshot('data-save.txt');
+  await save('--to saved --json', 0, [
+    '{"type":"snapshot","file":"~/saved/lab-TIME-r9-CHECKSUM.db"',
+    '"outcome":"saved"',
+  ]);
+});
+
+it('tries the snapshot out where etcd’s tools are, and deletes one whose data differs', async () => {
   pi1.answer = restoreTo(77);
-  shown.push(await show(`${SAVE} --to saved`));
+  await save('', 0, 'Verified: pi1 has restored it into a throw-away member, with the same data as the cluster.');
   pi1.answer = restoreTo(78);
-  shown.push(await show(`${SAVE} --to different`), `left: ${await readdir(join(cluster.path, 'different'))}\n`);
+  await save('--to different', 1, 'The restored data differs from that of pi2, so the snapshot was deleted.');
+  expect(await readdir(join(cluster.path, 'different'))).toEqual([]);
+});
+
+it('fails while no member answers', async () => {
   pi2.refusesLogins = true;
   for (const member of etcd.members) member.isDown = true;
-  shown.push(await show(SAVE));
-  await expect(shown.join('\n')).toMatchFileSnapshot('data-save.txt');
+  await save('', 1, 'No member of lab answers, so there is nothing to take a snapshot from.');
 });
 
-it('packs what else a restore needs, if the user wants that', async () => {
-  const passphrase = 'correct horse battery\n';
-  await writeFile(join(cluster.path, 'passphrase'), passphrase, { mode: 0o600 });
-  const shown = [
-    await show(SAVE, { isTyped: true, input: `y\n${passphrase}${passphrase}` }),
-    await show(`${SAVE} --with-state`),
-    await show(`${SAVE} --with-state --passphrase-file passphrase`),
-  ];
-  await expect(shown.join('\n')).toMatchFileSnapshot('data-packed.txt');
+it('packs what else a restore needs, under a passphrase that is typed or in a file', async () => {
+  const passphrase = 'correct horse battery';
+  await writeFile(join(cluster.path, 'passphrase'), `${passphrase}\n`, { mode: 0o600 });
+  const next = 'etcd-wizard profile import lab-TIME-r9-';
+  await save(
+    '',
+    0,
+    ['Pack these into one file beside it, under a passphrase?', next],
+    typing('y', passphrase, passphrase),
+  );
+  await save('--with-state', 64, 'A passphrase is needed.');
+  await save('--with-state --passphrase-file passphrase', 0, next);
 });
 
-it('shows the keys of a file, and brings back those that are wanted', async () => {
+it('brings back the keys that are wanted, and can undo that', async () => {
   await writeFile(join(cluster.path, 'before.db'), etcd.formatSnapshot());
   etcd.keys.delete('app/a');
   etcd.keys.set('app/b', 'now').set('app/new', '');
-  const restore = (options: string) => show(`snapshot restore-keys ./lab.yaml ./before.db ${options}`.trim());
-  const shown = [
-    await show('snapshot show ./before.db'),
-    await show('snapshot show ./before.db app/ --compare ./lab.yaml'),
-    await show('snapshot show ./before.db app/ --compare ./lab.yaml --json'),
-    await show('snapshot show ./before.db none'),
-    await restore(''),
-    await restore('--key app/none'),
-    await restore('--prefix other --dry-run'),
-    await restore('--prefix app/ --dry-run'),
-    await restore('--prefix app/ --dry-run --json'),
-    await restore('--prefix app/ --deleted --without-lease --yes'),
-    await restore('--key app/b --yes'),
-  ];
+  const restore = (options: string, code: number, ...parts: string[]) =>
+    cluster.expectRun(`snapshot restore-keys ./lab.yaml ./before.db ${options}`, code, parts);
+  await restore('', 64, 'Which keys are to be restored?');
+  await restore('--key app/none', 65, 'The snapshot has no key "app/none".');
+  await restore('--prefix other --dry-run', 0, 'lab has these keys as they were.');
+  await restore('--prefix app/ --dry-run', 2, '1 that the cluster no longer has: app/a. 1 over later values: app/b.');
+  await restore('--prefix app/ --dry-run --json', 2, '{"type":"plan"');
+  await restore('--prefix app/ --deleted --without-lease --yes', 0, '1 key of 1 is back.');
+  expect(cluster.lastChanges).toBe('pi1: put app/a\n');
+  const undo = "snapshot restore-keys ./lab.yaml ~/.local/state/etcd-wizard/lab/replaced-keys/TIME.json --prefix ''";
+  await restore('--key app/b --yes', 0, `To bring that back: etcd-wizard ${undo}`);
+  expect(etcd.keys.get('app/b')).toBe('app/b before');
   const folder = join(cluster.state.folder, 'replaced-keys');
   const [file = ''] = await readdir(folder);
-  shown.push(await show(`snapshot restore-keys ./lab.yaml ${join(folder, file)} --prefix '' --yes`));
-  await expect(shown.join('\n')).toMatchFileSnapshot('data-keys.txt');
+  await cluster.show(`snapshot restore-keys ./lab.yaml ${join(folder, file)} --prefix '' --yes`);
   expect(Object.fromEntries(etcd.keys)).toEqual({
     'app/a': 'app/a before',
     'app/b': 'now',
@@ -101,8 +110,8 @@ it('shows the keys of a file, and brings back those that are wanted', async () =
 it('packs nothing if the user declines, or gives only a passphrase', async () => {
   await writeFile(join(cluster.path, 'passphrase'), 'correct horse battery\n', { mode: 0o600 });
   const question = 'Pack these into one file';
-  expect(await show(`${SAVE} --to ~/saved`, { isTyped: true, input: 'n\n' })).toContain(question);
-  const unasked = await show(`${SAVE} --to ~/saved --yes --passphrase-file passphrase`, { isTyped: true });
-  expect([unasked.includes(question), unasked.includes('--with-state')]).toEqual([false, true]);
+  await save('--to ~/saved', 0, question, typing('n'));
+  const unasked = await save('--to ~/saved --yes --passphrase-file passphrase', 0, '--with-state', { isTyped: true });
+  expect(unasked).not.toContain(question);
   expect((await readdir(join(cluster.path, 'saved'))).filter((name) => !name.endsWith('.db'))).toEqual([]);
 });

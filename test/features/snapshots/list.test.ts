@@ -1,9 +1,9 @@
 /** `snapshot list` and `snapshot schedule` on hosts in memory. */
 import { beforeEach, expect, it } from 'vitest';
 import { READ_COPIES_ON_HOST } from '../../../src/features/snapshots/copies/scripts.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const { pi1, pi2 } = cluster.hosts;
 const LIST = 'snapshot list ./lab.yaml --accept-new-host-keys';
 const HOUR = 3600;
@@ -13,25 +13,33 @@ const report = (state: string, hoursAgo: number, saved = hoursAgo) => ({
   stdout: `${state} ${now - hoursAgo * HOUR} Saved revision 7.\nsaved ${now - saved * HOUR} ${2 ** 20 * (saved + 1)} /var/backups/etcd/lab-${saved}.db\n`,
 });
 
-beforeEach(async () => {
-  await cluster.configure();
+beforeEach(() => {
   pi1.answer = () => report('ok', 1);
   pi2.answer = () => report('ok', 2);
-  pi2.refusesLogins = false;
 });
 
-it('shows the newest snapshot of each host, why there is none, and how to copy the latest', async () => {
-  const shown = [await cluster.show(LIST)];
+it('shows the newest snapshot of each host, and how to copy the latest', async () => {
+  await cluster.expectRun(LIST, 65, 'The hosts of lab save no snapshots by themselves.');
   await cluster.configure('snapshots: { every: 1d, keep: 3 }');
-  shown.push(await cluster.show(LIST), await cluster.show(`${LIST} --json`));
+  await cluster.expectRun(LIST, 0, [
+    'UTC 2.1 MB pi2',
+    'ssh -p SSH USER@10.0.11.1 sudo cat /var/backups/etcd/lab-1.db > lab-1.db',
+  ]);
+  await cluster.expectRun(`${LIST} --json`, 0, '"bytes":2097152,"file":"/var/backups/etcd/lab-1.db"},{"host":"pi2"');
+});
+
+it('says why a host has no snapshot, and exits with 6 if one cannot be asked', async () => {
+  await cluster.configure('snapshots: { every: 1d, keep: 3 }');
   pi1.answer = () => ({ stdout: `failed ${now} The disk is full.\n` });
   pi2.answer = () => report('ok', 50);
-  shown.push(await cluster.show(LIST));
+  await cluster.expectRun(LIST, 0, ['▲ pi1: The disk is full.', '▲ pi2: Its timer has not run since']);
   pi1.answer = () => ({});
   pi2.refusesLogins = true;
-  shown.push(await cluster.show(LIST), await cluster.show(`${LIST} --json`));
-  const text = shown.join('\n').replaceAll(/DATE[ T]\d\d:\d\d(:\d\d\.\d{3}Z)?/g, 'MOMENT');
-  await expect(text).toMatchFileSnapshot('list.txt');
+  await cluster.expectRun(LIST, 6, [
+    '▲ pi1: It is not set up there yet',
+    '▲ pi2: pi2 (10.0.11.2:SSH) does not let USER in.',
+  ]);
+  await cluster.expectRun(`${LIST} --json`, 6, '{"host":"pi1","problem":"It is not set up there yet');
 });
 
 it('shows the copies elsewhere, as many as fit, through the first host that reads them', async () => {
@@ -45,36 +53,26 @@ it('shows the copies elsewhere, as many as fit, through the first host that read
         : { stdout: ['another file', ...Array.from({ length: copies }, (_, index) => nameCopy(index))].join('\n') };
     host.answer = ({ script }) => (script === READ_COPIES_ON_HOST ? answer : report('ok', 1));
   };
-  const shown: string[] = [];
-  for (const to of ['ssh://backup@nas.home/srv', '/mnt/no-disk']) {
-    await cluster.configure(`snapshots: { every: 1d, keep: 3, copies: { to: "${to}", keep: 4 } }`);
-    serve(pi1, 'no space left');
-    serve(pi2, 'first\nconnection refused');
-    shown.push(await cluster.show(LIST), await cluster.show(`${LIST} --json`));
-  }
+  const copyTo = (to: string) =>
+    cluster.configure(`snapshots: { every: 1d, keep: 3, copies: { to: "${to}", keep: 4 } }`);
+  await copyTo('ssh://backup@nas.home/srv');
+  serve(pi1, 'no space left');
+  serve(pi2, 'first\nconnection refused');
+  await cluster.expectRun(LIST, 6, [
+    'The copies in ssh://backup@nas.home/srv cannot be read.',
+    'USER@10.0.11.1:SSH: no space left USER@10.0.11.2:SSH: connection refused',
+  ]);
+  await copyTo('/mnt/no-disk');
+  await cluster.expectRun(`${LIST} --json`, 6, 'The copies in /mnt/no-disk cannot be read.');
   serve(pi2, 0);
-  shown.push(await cluster.show(LIST));
+  await cluster.expectRun(LIST, 0, 'There are no copies in /mnt/no-disk yet.');
   serve(pi2, 2);
-  shown.push(await cluster.show(LIST), await cluster.show(`${LIST} --json`));
-  serve(pi1, 30);
-  shown.push(await cluster.show(LIST));
+  await cluster.expectRun(LIST, 0, 'etcd-wizard snapshot restore ./lab.yaml lab-pi1-TIME-r1-CHECKSUM.db');
   serve(pi1, 31);
-  shown.push(await cluster.show(`${LIST} --from pi@nas.home:/old`));
-  const text = shown.join('\n').replaceAll(/DATE[ T]\d\d:\d\d(:\d\d\.\d{3}Z)?/g, 'MOMENT');
-  await expect(text).toMatchFileSnapshot('list-copies.txt');
-});
-
-it('names the flag of a schedule that is wrong, and the lines for a profile in a file of the user’s own', async () => {
-  const shown: string[] = [];
-  for (const options of [
-    ...['', '--every 12h --keep 5 --directory /srv/etcd', '--off', '--every 5x --keep 0', '--keep-copies 3'],
-    ...['--copy-to /mnt/disk --keep-copies 9', '--copy-to /mnt/disk --keep-copies 0', '--copy-to nowhere'],
-  ])
-    shown.push(await cluster.show(`snapshot schedule ./lab.yaml ${options}`.trim()));
-  await cluster.configure('snapshots: { every: 2d, keep: 3, copies: { to: /mnt/disk, keep: 4 } }');
-  for (const options of ['--keep 4', '--keep-copies 5', '--copy-to none', '--off'])
-    shown.push(await cluster.show(`snapshot schedule ./lab.yaml ${options}`));
-  await expect(shown.join('\n')).toMatchFileSnapshot('schedule.txt');
+  await cluster.expectRun(`${LIST} --from pi@nas.home:/old`, 0, [
+    '1 more not shown',
+    '-r30-CHECKSUM.db --from pi@nas.home:/old',
+  ]);
 });
 
 it('lists only the copies with --from, also without a schedule, and fails if they cannot be read', async () => {

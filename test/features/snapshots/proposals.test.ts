@@ -5,9 +5,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { findSnapshots, openSnapshot } from '../../../src/features/snapshots/proposals.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
-import { MemoryCluster } from '../../support/memory-cluster.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 
 it('proposes the snapshots of this cluster, the newest first, also those from before upgrades', async () => {
   const home = await mkdtemp(join(tmpdir(), 'etcd-wizard-snapshots-'));

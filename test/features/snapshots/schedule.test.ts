@@ -46,3 +46,28 @@ it('refuses root and the hosts’ login as a new account for the copies', async 
   await home.load('snapshots: { copies: { to: "ssh://root@nas.example/srv" } }');
   await schedule('root');
 });
+
+const SAVED = 'snapshots: { every: 12h, keep: 9, copies: { to: /mnt/usb, keep: 5 } }';
+
+it.each([
+  ['--every 6h --keep 20 --directory /srv/etcd', '', 'snapshots: {"every":"6h","keep":20,"directory":"/srv/etcd"}'],
+  ['--copy-to /mnt/usb/', '', 'snapshots: {"every":"1d","keep":7,"copies":{"to":"/mnt/usb"}}'],
+  ['--copy-to me@nas.home:/srv', '', '"copies":{"to":"ssh://me@nas.home/srv"}'],
+  ['--copy-to ssh://me@[fd00::1]:2222/srv', '', '"copies":{"to":"ssh://me@[fd00::1]:2222/srv"}'],
+  ['--keep 3', SAVED, 'snapshots: {"every":"12h","keep":3,"copies":{"to":"/mnt/usb","keep":5}}'],
+  ['--keep-copies 8', SAVED, '"copies":{"to":"/mnt/usb","keep":8}'],
+  ['--copy-to none', SAVED, 'snapshots: {"every":"12h","keep":9}'],
+  ['--off', SAVED, 'Take "snapshots" out of it'],
+])('names the line for a file of the user’s own with %s', (options, more, line) =>
+  home.expectAdvice(`snapshot schedule ./lab.yaml ${options}`, more, line),
+);
+
+it.each([
+  ['--keep-copies 8', '--keep-copies needs --copy-to: the hosts copy nothing yet.'],
+  ['--every 5x --keep 0', 'such as 6h or 1d. --keep: expected how many snapshots each host keeps'],
+  ['--copy-to /mnt/disk --keep-copies 0', '--keep-copies: expected how many copies are kept'],
+  ['--copy-to nowhere', '--copy-to: expected ssh://USER@HOST/FOLDER'],
+])('refuses %s', async (options, message) => {
+  await home.load();
+  await home.expectRun(`snapshot schedule lab ${options}`, 64, message);
+});

@@ -1,8 +1,23 @@
 import { describe, expect, it } from 'vitest';
+import type { HostFacts } from '../../../src/base/facts.ts';
+import { SNAPSHOTS } from '../../../src/etcd/host-timers.ts';
 import { planUninstall } from '../../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
 import type { Plan } from '../../../src/plan/types.ts';
-import { factsOf, healthyWorld, newWorld, rootFile, stopsOf, type World } from '../../plan/fixtures.ts';
+import { NODE_CONFIG } from '../../../src/runtimes/static-pod/kubelet.ts';
+import {
+  carryOut,
+  factsOf,
+  healthyWorld,
+  newWorld,
+  observe,
+  on,
+  rootFile,
+  stopsOf,
+  type World,
+} from '../../plan/fixtures.ts';
+import { adoptedWorld, podWorld, runPods } from '../../plan/worlds.ts';
+import { changed, everyHost, firstHosts, readPlan, stopAll } from '../plans.ts';
 
 const plan = ({ input }: World, options: Partial<Parameters<typeof planUninstall>[1]> = {}) =>
   planCluster(input, {
@@ -138,3 +153,54 @@ describe('the warning that the cluster ends', () => {
     expect(steps(plan(world))).not.toContain('/var/lib/etcd/homelab');
   });
 });
+
+function joinKubernetes({ files }: HostFacts): void {
+  files[NODE_CONFIG] = rootFile(NODE_CONFIG);
+  delete files['/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf'];
+}
+function runningPod(): World {
+  const world = podWorld(firstHosts(1));
+  const plan = planCluster(world.input);
+  carryOut(world, plan, plan.actions);
+  runPods(world);
+  observe(world);
+  return world;
+}
+const withTimer = everyHost(({ files }) => {
+  files[SNAPSHOTS.settings] = rootFile(SNAPSHOTS.settings, 'folder=/srv/saved\n');
+});
+
+it.each<[string, () => Plan, string]>([
+  [
+    'warns that a working cluster ends',
+    () => plan(healthyWorld()),
+    'homelab works, and ends here: its clients lose what they keep in it. Nothing is deleted; each host keeps its data in /var/backups/etcd-wizard/homelab.',
+  ],
+  [
+    'warns of a cluster that is down, too',
+    () => plan(changed(healthyWorld(), stopAll)),
+    'homelab ends here: its clients lose what they keep in it.',
+  ],
+  [
+    'keeps the snapshots that hosts have saved',
+    () => plan(changed(healthyWorld(), withTimer)),
+    'The snapshots stay in /srv/saved.',
+  ],
+  [
+    'stops a kubelet that ran only etcd',
+    () => plan(runningPod()),
+    'stop the kubelet for good It ran nothing but etcd.',
+  ],
+  [
+    'refuses the etcd of a Kubernetes',
+    () => plan(changed(runningPod(), everyHost(joinKubernetes))),
+    'STOP: A Kubernetes on pi1 keeps all that it knows in this etcd.',
+  ],
+  ['moves the data of adopted members aside', () => plan(adoptedWorld({ service: 'etcd3' })), 'move /data/etcd aside'],
+  [
+    'needs root rights',
+    () => plan(changed(healthyWorld(), on('pi1', { privilege: 'none' }))),
+    'STOP: On pi1 you cannot become root.',
+  ],
+  ['says that nothing is left', () => plan(newWorld()), 'homelab: no host has anything of it.'],
+])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

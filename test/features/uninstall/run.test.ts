@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { buildRequest, type UninstallOptions } from '../../../src/features/uninstall/run.ts';
 import { inspectCertificate } from '../../../src/pki/certificate.ts';
 import { openProfile } from '../../../src/profile/store.ts';
-import { settle } from '../../engine/outcome.ts';
 import { makeAuthority } from '../../health/cluster.ts';
 import { RequestHome, runAround } from '../request-home.ts';
 
@@ -13,8 +12,11 @@ const build = async (options: UninstallOptions, more = '', isOwn = false) =>
   buildRequest(home.io(), await home.load(more, { isOwn }), isOwn ? './lab.yaml' : 'lab', options);
 
 describe('before the run', () => {
-  it.each<UninstallOptions>([{ confirm: 'attic' }, { removePackages: true }])('refuses %j', async (options) => {
-    expect(home.format(await settle(build(options)))).toMatchSnapshot();
+  it.each<[UninstallOptions, string]>([
+    [{ confirm: 'attic' }, '--confirm names attic, but the cluster is called lab.'],
+    [{ removePackages: true }, 'lab is taken down only if its name is typed.'],
+  ])('refuses %j, except in a dry run', async (options, message) => {
+    await expect(build(options)).rejects.toThrow(message);
     await build({ ...options, dryRun: true });
   });
 
@@ -51,15 +53,34 @@ describe('after the run', () => {
     return { summary, profile: { etcd, ca }, token: (await state.read()).resolved?.token };
   }
 
-  it.each<[string, string, Parameters<typeof conclude>[1]?]>([
-    ['of a saved profile', TOKEN],
-    ['while a host is off', TOKEN, { findings: OFF }],
-    ['of the user’s own file', 'snapshots: { every: 1d }', { isOwn: true }],
-    ['of the user’s own file with a token', TOKEN, { isOwn: true }],
-    ['with copies', 'snapshots: { every: 1d, copies: { to: /mnt/usb } }\netcd: { token: lab-1, clientPort: 12379 }'],
-    ['with logins of Vault', `ca: { source: vault, vault: { ${VAULT}, auth: approle, roleId: etcd } }`],
-  ])('%s', async (_, more, options) => {
-    expect(home.format(await conclude(more, options))).toMatchSnapshot();
+  it.each<[string, string, Parameters<typeof conclude>[1], string]>([
+    ['how to build it again', TOKEN, {}, 'The profile and the CA are kept on this machine.'],
+    ['how to go on while a host is off', TOKEN, { findings: OFF }, 'lab is taken down, but not on pi2.'],
+    ['the token in the user’s own file', TOKEN, { isOwn: true }, 'Take the line "token" under etcd out of'],
+    [
+      'the snapshots that stay',
+      'snapshots: { every: 1d }',
+      { isOwn: true },
+      'stay there, in /var/backups/etcd-snapshots/lab.',
+    ],
+    ['the copies that stay', 'snapshots: { every: 1d, copies: { to: /mnt/usb } }', {}, 'So do the copies in /mnt/usb.'],
+    [
+      'logins of Vault',
+      `ca: { source: vault, vault: { ${VAULT}, auth: approle, roleId: etcd } }`,
+      {},
+      'vault delete auth/approle/role/etcd',
+    ],
+  ])('the summary names %s', async (_, more, options, text) => {
+    expect((await conclude(more, options)).summary).toContainEqual(expect.stringContaining(text));
+  });
+
+  it('the token is forgotten once all hosts are done', async () => {
+    const { profile, token } = await conclude('etcd: { token: lab-1, clientPort: 12379 }');
+    expect([profile.etcd, token]).toEqual([{ clientPort: 12379 }, undefined]);
+    expect(await conclude(TOKEN, { findings: OFF })).toMatchObject({
+      profile: { etcd: { token: 'lab-1' } },
+      token: 'lab-1',
+    });
   });
 
   it('names the hosts whose etcd was stopped for it', async () => {

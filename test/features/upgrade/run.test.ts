@@ -3,7 +3,6 @@ import { readdir } from 'node:fs/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type ErrorCode, WizardError } from '../../../src/base/errors.ts';
 import { buildRequest, type UpgradeOptions } from '../../../src/features/upgrade/run.ts';
-import { settle } from '../../engine/outcome.ts';
 import { MemoryEtcd } from '../../support/memory-etcd.ts';
 import { type FakeEnd, RequestHome, runAround } from '../request-home.ts';
 
@@ -19,9 +18,11 @@ const fail =
     throw new WizardError(code, 'pi2 does not start.', details);
   };
 
-it.each(['runtime: static-pod', 'topology: stacked', 'etcd: { install: present }'])('refuses %s', async (more) => {
-  expect(home.format(await settle(build(more, {})))).toMatchSnapshot();
-});
+it.each([
+  ['runtime: static-pod', 'The image of their pods decides which release it is.'],
+  ['topology: stacked', 'The image of their pods decides which release it is.'],
+  ['etcd: { install: present }', 'The profile says that it is there already (etcd.install: present).'],
+])('refuses %s', (more, why) => expect(build(more, {})).rejects.toMatchObject({ code: 'bad-input', why }));
 
 describe('an upgrade', () => {
   const findNothing =
@@ -30,27 +31,53 @@ describe('an upgrade', () => {
   const putBack: FakeEnd = async (_, { interaction }) =>
     expect(await interaction.acceptPlan({} as never, false)).toBe(true);
 
-  it.each<[string, string, UpgradeOptions, FakeEnd[]]>([
-    ['of packages that succeeds', '', {}, ['healthy']],
-    ['of packages that finds no later one', '', {}, [findNothing('3.9.9')]],
-    ['of packages that finds none for a faulty release', '', {}, [findNothing('3.5.1')]],
-    ['of packages that fails is not undone', '', {}, [fail('partly-applied')]],
-    ['to the present release', ARCHIVE, { to: '3.5.33' }, ['nothing-to-do']],
-    ['that fails before any change', ARCHIVE, TO, [fail('start')]],
-    ['that does not start is undone', ARCHIVE, TO, [fail('partly-applied'), putBack]],
-    ['from packages returns to them', '', TO, [fail('partly-applied', 'files'), putBack]],
-    ['that cannot be undone', ARCHIVE, TO, [fail('partly-applied'), fail('start')]],
-  ])('%s', async (_, more, options, ends) => {
-    const { requests, ...shown } = await runAround(await build(more, options), ends);
-    const runs = requests.map(({ operation, edit, profile: { profile, file } }) => ({
-      ...{ ...operation, begin: operation?.begin && 'a snapshot', version: profile.etcd.version },
-      saves: edit && `${JSON.stringify(edit.apply(file).etcd ?? {})} when ${edit.when}`,
-    }));
-    expect(home.format({ runs, ...shown })).toMatchSnapshot();
+  const NONE_LATER = expect.stringContaining('Its hosts know no later package of etcd.');
+
+  it.each<[string, string, UpgradeOptions, FakeEnd, unknown[]]>([
+    ['of packages that succeeds', '', {}, 'healthy', ['(its summary)']],
+    ['to the present release', ARCHIVE, { to: '3.5.33' }, 'nothing-to-do', ['(its summary)']],
+    ['of packages that finds no later one', '', {}, findNothing('3.9.9'), [NONE_LATER]],
+    [
+      'of packages that finds none for a faulty release',
+      '',
+      {},
+      findNothing('3.5.1'),
+      [NONE_LATER, 'To have etcd’s own release instead:', '  etcd-wizard upgrade lab --to 3.5.36'],
+    ],
+  ])('%s ends with its summary', async (_, more, options, result, summary) => {
+    expect((await runAround(await build(more, options), [result])).end).toMatchObject({ summary });
+  });
+
+  const UNDONE = 'It ended. All members have the etcd of before again.';
+
+  it.each<[string, string, UpgradeOptions, FakeEnd[], why: string, savedVersions: (string | undefined)[]]>([
+    ['of packages that fails is not undone', '', {}, [fail('partly-applied')], 'It ended.', [undefined]],
+    ['that fails before any change is not undone', ARCHIVE, TO, [fail('start')], 'It ended.', ['3.5.36']],
+    ['that does not start is undone', ARCHIVE, TO, [fail('partly-applied'), putBack], UNDONE, ['3.5.36', '3.5.33']],
+    [
+      'from packages returns to them',
+      '',
+      TO,
+      [fail('partly-applied', 'files'), putBack],
+      UNDONE,
+      ['3.5.36', undefined],
+    ],
+    [
+      'that cannot be undone says so',
+      ARCHIVE,
+      TO,
+      [fail('partly-applied'), fail('start')],
+      'It ended. The etcd of before could not be put back: pi2 does not start.',
+      ['3.5.36', '3.5.33'],
+    ],
+  ])('%s', async (_, more, options, ends, why, savedVersions) => {
+    const { requests, end } = await runAround(await build(more, options), ends);
+    expect(end).toMatchObject({ error: { what: 'pi2 does not start.', why, evidence: ['pi2: panic'] } });
+    expect(requests.map(({ edit, profile }) => edit?.apply(profile.file).etcd?.version)).toEqual(savedVersions);
   });
 
   it('saves the data once, into the named folder, and says where', async () => {
-    const etcd = new MemoryEtcd(() => undefined);
+    const etcd = new MemoryEtcd();
     onTestFinished(async () => void (await etcd.stop()));
     const hosts = `hosts: [{ name: pi1, address: 127.0.0.1, clientPort: ${await etcd.start('pi1')} }]`;
     // No machine has this release, so none tries the snapshot out.
@@ -88,3 +115,13 @@ describe('an upgrade', () => {
     expect(end).toMatchObject({ error: { why: 'It ended.', next: ['(its advice)'] } });
   });
 });
+
+it.each([
+  ['', 'etcd: { install: archive, version: "3.5.36" }'],
+  [
+    'etcd: { install: archive, archives: [{ arch: arm64, path: ./etcd-v3.5.33-linux-arm64.tar.gz }] }',
+    '- {"arch":"arm64","path":"./etcd-v3.5.36-linux-arm64.tar.gz"}',
+  ],
+])('names the line for a file of the user’s own with "%s"', (more, line) =>
+  home.expectAdvice('upgrade ./lab.yaml --to 3.5.36', more, line),
+);

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { NOW } from '../../pki/certificates.ts';
 import { servePreparedVault } from '../../support/fake-vault.ts';
-import { HostedHome } from '../../support/hosted-home.ts';
+import { Home } from '../../support/home.ts';
 import { type Replies, ROLE } from '../../support/vault-replies.ts';
 
-const home = new HostedHome([]);
+const home = new Home();
 const vault = servePreparedVault();
 
 beforeAll(async () => {

@@ -3,15 +3,15 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { FakeVault } from '../../support/fake-vault.ts';
-import { HostedHome } from '../../support/hosted-home.ts';
+import { Home } from '../../support/home.ts';
 
-export class VaultHome extends HostedHome<never> {
+export class VaultHome extends Home {
   readonly vault = new FakeVault();
   protected override readonly place = 'in Vault';
   readonly credentials = join(this.path, 'lab-vault-credentials.env');
 
   constructor() {
-    super([]);
+    super();
     beforeAll(async () => {
       await this.vault.start();
       this.words.set(this.vault.address, 'http://VAULT');

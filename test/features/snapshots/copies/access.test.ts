@@ -1,4 +1,4 @@
-/** Passwords and keys for copies. The host `other` is the place of the copies. */
+/** Passwords and keys for copies. The host pi3 is the place of the copies. */
 import { appendFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -11,10 +11,10 @@ import LOGIN_KEY_SCRIPT from '../../../../src/hosts/scripts/login-key.sh';
 import type { RunContext } from '../../../../src/plan/interaction.ts';
 import { openProfile } from '../../../../src/profile/store.ts';
 import { controllerPaths } from '../../../../src/state/paths.ts';
-import { MemoryCluster } from '../../../support/memory-cluster.ts';
+import { ADDRESSES, FakeCluster } from '../../../support/fake-cluster.ts';
 
-const cluster = new MemoryCluster();
-const { pi1, pi2, other } = cluster.hosts;
+const cluster = new FakeCluster('serving');
+const { pi1, pi2, pi3: other } = cluster.hosts;
 const { copies } = cluster.state;
 const environment = { HOME: cluster.path };
 const io = { environment, paths: controllerPaths(environment), secrets: {} } as Partial<CommandIo> as CommandIo;
@@ -119,7 +119,7 @@ describe('the key for S3', () => {
 });
 
 describe('the key for SSH', () => {
-  const grantLogin = () => grant(`ssh://backup@127.0.0.1:${other.port}/srv`);
+  const grantLogin = () => grant(`ssh://backup@${ADDRESSES.pi3}:${other.port}/srv`);
   const RESTRICTED = 'restrict,command="internal-sftp"';
   const ADVICE = 'Put this line into authorized_keys there, then run the same command again:';
   const WARNING = { type: 'note', text: expect.stringContaining('can read and change all files of backup') };
@@ -132,7 +132,7 @@ describe('the key for SSH', () => {
       return {};
     };
     const { secrets } = await grantLogin();
-    const name = `[127.0.0.1]:${other.port}`;
+    const name = `[${ADDRESSES.pi3}]:${other.port}`;
     expect(secrets.known_hosts?.split(' ')).toEqual([name, 'ecdsa-sha2-nistp256', expect.stringMatching(/^\S+\n$/)]);
     expect(isHidden(secrets['ssh-key'])).toBe(true);
     const { public: foreign } = await createLoginKeyPair('');
@@ -151,7 +151,7 @@ describe('the key for SSH', () => {
     const line = `${RESTRICTED} ${await formatAuthorizedKey((await copies.read())?.['ssh-key'] ?? '', 'lab@etcd-wizard')}`;
     expect(error).toMatchObject({
       code: 'state',
-      message: '127.0.0.1 does not let its keys be changed from here.',
+      message: `${ADDRESSES.pi3} does not let its keys be changed from here.`,
       why: 'Read-only file system',
       next: [ADVICE, line],
     });

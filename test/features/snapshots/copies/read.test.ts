@@ -1,19 +1,19 @@
 /** A restore from a copy that is elsewhere, and is brought here through a host first. */
-import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { READ_COPIES_ON_HOST } from '../../../../src/features/snapshots/copies/scripts.ts';
-import { MemoryCluster } from '../../../support/memory-cluster.ts';
+import { FakeCluster } from '../../../support/fake-cluster.ts';
 
 const NAME = 'lab-pi1-20261220T143000Z-r9-0123456789ab.db';
 const PLACE = 'ssh://backup@nas.home/srv';
 const COPIES = `snapshots: { every: 1d, keep: 3, copies: { to: "${PLACE}", keep: 4 } }`;
-const cluster = new MemoryCluster();
+const cluster = new FakeCluster('serving');
 const { pi1, pi2 } = cluster.hosts;
 const path = join(cluster.path, NAME);
 const asked: string[] = [];
 const restore = (options = '') =>
-  cluster.pin([
+  cluster.run([
     ...['snapshot', 'restore', './lab.yaml', NAME, '--dry-run', '--accept-new-host-keys'],
     ...options.split(' ').filter(Boolean),
   ]);
@@ -28,7 +28,6 @@ beforeEach(async () => {
       return { stdout: cluster.etcd.formatSnapshot() };
     };
 });
-afterEach(() => rm(path, { force: true }));
 
 const left = async () => (await readdir(cluster.path)).filter((name) => name.includes('.db'));
 

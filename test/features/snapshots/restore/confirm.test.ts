@@ -20,7 +20,7 @@ interface Given extends RestoreOptions {
 
 /** The member is adopted and has no TLS. Only its own list tells that the snapshot is of this cluster. */
 async function restore({ name = NAME, more = '', typed = true, isDown = false, ...options }: Given) {
-  const etcd = new MemoryEtcd(() => undefined);
+  const etcd = new MemoryEtcd();
   onTestFinished(async () => void (await etcd.stop()));
   const hosts = `hosts: [{ name: pi1, address: 127.0.0.1, clientPort: ${await etcd.start('pi1')} }]`;
   for (const member of etcd.members) member.isDown = isDown;

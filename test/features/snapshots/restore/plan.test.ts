@@ -13,7 +13,7 @@ import {
   stopsOf,
   type World,
 } from '../../../plan/fixtures.ts';
-import { planOperation } from '../../plans.ts';
+import { planOperation, readPlan } from '../../plans.ts';
 import { RESTORE } from './request.ts';
 
 const steps = ({ actions }: Plan, host = 'pi1') =>
@@ -179,3 +179,21 @@ describe('the finding of a restore', () => {
     expect(find(world)?.hosts).toEqual(hosts);
   });
 });
+
+it.each<[string, () => Plan, string]>([
+  [
+    'names what a working cluster would lose',
+    () => plan(healthyWorld()),
+    'Every change after revision 1234 would be lost. If that is what you want, name the cluster: etcd-wizard snapshot restore homelab homelab.db --over homelab',
+  ],
+  [
+    'counts the revisions that are lost',
+    () => plan(healthyWorld(), { isNamed: true, present: 1300 }),
+    'is lost: 66 revisions up to now. The present data is moved aside on each host, not deleted.',
+  ],
+  [
+    'counts none for the newest data',
+    () => plan(healthyWorld(), { isNamed: true, present: 1234 }),
+    'Every change that was acknowledged later is lost. The present',
+  ],
+])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

@@ -24,7 +24,7 @@ async function request(more: string, options: RestoreOptions = {}) {
   const profile = join(home.path, 'homelab.yaml');
   await writeFile(profile, `schemaVersion: 1\nname: homelab\nhosts: [{ name: pi1, address: 10.0.11.1 }]\n${more}\n`);
   const file = join(home.path, NAME);
-  await writeFile(file, new MemoryEtcd(() => {}).formatSnapshot());
+  await writeFile(file, new MemoryEtcd().formatSnapshot());
   return buildRequest(io, await openProfile(io, profile), 'homelab', { file, asks: false, ...options });
 }
 
@@ -55,9 +55,7 @@ it.each<[string, string, RestoreOptions, string]>([
 
 describe('the token of the restored cluster', () => {
   const state = new ClusterState(io.paths.state, 'homelab');
-  const checksum = createHash('sha256')
-    .update(new MemoryEtcd(() => {}).formatSnapshot())
-    .digest('hex');
+  const checksum = createHash('sha256').update(new MemoryEtcd().formatSnapshot()).digest('hex');
   const BEGUN = { checksum, token: 'homelab-begun', begunAt: 7, command: 'go on', exchanges: true as const };
   afterEach(() => state.saveRestore(undefined));
 

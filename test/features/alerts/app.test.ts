@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { expectMenu, operateInApp } from '../../support/app.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
+
+const cluster = new FakeCluster('built', { members: ['pi1'] });
+
+it('the app plans the watch of the hosts', async () => {
+  expect((await operateInApp(cluster, { kind: 'notify', to: 'command:/usr/local/bin/tell' })).steps).toContainEqual(
+    expect.stringContaining('write to command:/usr/local/bin/tell when the cluster needs help'),
+  );
+});
+
+it('the menu asks for the parts of an address, and checks it as the command does', async () => {
+  const lines = ['messages', 'mail', '', '', '', 'messages', 'ntfy.sh/topic'];
+  await expectMenu(
+    cluster,
+    lines,
+    'Mail server (smtps://smtp.example.org):',
+    '--server: expected',
+    '--to: expected ntfy:',
+  );
+  await expectMenu(
+    cluster,
+    ['messages', 'mail', 'me@home.lan', 'smtp://mail.lan', '', 'n'],
+    'write to mail:me@home.lan',
+  );
+});
+
+it('the menu names the present address, and can turn alerts off', async () => {
+  await cluster.configure('notify: { to: "ntfy:https://ntfy.example/lab" }');
+  await expectMenu(
+    cluster,
+    ['messages', '<', 'messages', 'off'],
+    '18. Messages',
+    'The hosts write to ntfy:https://ntfy.example/lab.',
+    'nothing to do',
+  );
+});

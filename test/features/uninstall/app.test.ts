@@ -1,0 +1,14 @@
+import { expect, it } from 'vitest';
+import { expectMenu, operateInApp } from '../../support/app.ts';
+import { FakeCluster } from '../../support/fake-cluster.ts';
+
+const cluster = new FakeCluster('built', { members: ['pi1'] });
+
+it('the app takes nothing down unless the name is typed', async () => {
+  expect(await operateInApp(cluster, { kind: 'uninstall' })).toMatchObject({ outcome: 'declined', steps: [] });
+});
+
+it('the menu asks for the name first', async () => {
+  await expectMenu(cluster, ['uninstall', ''], 'lab is taken down on pi1. The plan comes next.');
+  expect(cluster.lastChanges).toBe('');
+});

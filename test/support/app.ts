@@ -1,0 +1,44 @@
+/** The two front ends that offer the features of a saved cluster: the app's screens, and the plain menu. */
+import { expect } from 'vitest';
+import type { AppOperation } from '../../components/operations.ts';
+import { asWizardError } from '../../src/base/errors.ts';
+import { checkOperation, operate } from '../../src/commands/app/operate.ts';
+import { AcceptedSecrets } from '../../src/hosts/prompter.ts';
+import type { RunEvent } from '../../src/plan/events.ts';
+import { CAUTIOUS, fakeIo } from '../commands/app/fake-io.ts';
+import { type CommandOptions, type Home, typing } from './home.ts';
+
+/** Starts an operation on `lab` as a screen does. @returns the steps of its plan, and its outcome or its error */
+export async function operateInApp(home: Home, operation: AppOperation, { accepts = false } = {}) {
+  const io = fakeIo(home.path, { PATH: process.env.PATH ?? '' }, { secrets: { accepted: new AcceptedSecrets() } });
+  const steps: string[] = [];
+  const emit = (event: RunEvent) => {
+    if (event.type === 'plan') steps.push(...event.plan.actions.map(({ host, title }) => `${host}: ${title}`));
+  };
+  const interaction = {
+    ...CAUTIOUS,
+    acceptPlan: async () => accepts,
+    typeName: async () => accepts,
+    readsPlans: true as const,
+  };
+  try {
+    await checkOperation(io, 'lab', operation);
+    const { outcome, summary } = await operate(io, 'lab', operation, { interaction, emit, signal: io.signal });
+    return { outcome, steps, summary: home.nameWords(summary.join('\n')) };
+  } catch (thrown) {
+    return { error: home.nameWords(asWizardError(thrown).message), steps };
+  }
+}
+
+/** Opens `lab` in the plain menu, types these lines, and asserts parts of the transcript. */
+export const expectMenu = (home: Home, lines: readonly string[], ...parts: string[]): Promise<string> =>
+  home.expectRun('--plain', 0, parts, typing('lab', ...lines, '<', 'q'));
+
+/** Asserts that entries of `lab`'s menu show the same as a command. The input ends at the first question, so nothing changes. */
+export async function expectMenuShowsCommand(home: Home, entries: readonly string[], line: string): Promise<void> {
+  const read = async (args: string[], options: CommandOptions) =>
+    home.nameWords((await home.run(args, options)).stdout);
+  const expected = await read(line.split(' '), { isTyped: true, input: '' });
+  expect(expected).not.toBe('');
+  expect(await read(['--plain'], typing('lab', ...entries))).toBe(expected);
+}
