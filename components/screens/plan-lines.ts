@@ -7,7 +7,7 @@ import { formatCount } from '../../src/base/format.ts';
 import { t } from '../../src/base/language.ts';
 import { flatten } from '../../src/base/nested.ts';
 import type { PreflightFinding } from '../../src/plan/finding.ts';
-import { formatPlace, groupAlikeActions, selectFindings } from '../../src/plan/groups.ts';
+import { formatPlace, groupSimilarActions, selectFindings } from '../../src/plan/groups.ts';
 import type { PlanChange } from '../../src/plan/interaction.ts';
 import type { formatActionDiff } from '../../src/plan/render.ts';
 import type { Action, FileChange, Plan } from '../../src/plan/types.ts';
@@ -93,7 +93,7 @@ const renderEntry = (shown: PreflightFinding, whole: PreflightFinding, cells: nu
 
 function groupActions({ actions }: Plan): Group[] {
   const members = new Set(actions.map(({ host }) => host).filter((host) => host !== 'controller'));
-  return groupAlikeActions(actions).map((alike) => {
+  return groupSimilarActions(actions).map((alike) => {
     const hosts = [...new Set(alike.map(({ host }) => host))];
     const everywhere = hosts.length > 1 && hosts.length === members.size;
     return {

@@ -94,6 +94,21 @@ export class WizardError extends Error {
     return CODES[this.code];
   }
 
+  /** A copy with other details, caused by this error. `why` is added to the present reason. */
+  extend({ code = this.code, why, ...details }: ErrorDetails & { code?: ErrorCode }): WizardError {
+    const { host, step, next, evidence } = this;
+    const reason = [this.why, why].filter(Boolean).join(' ');
+    return new WizardError(code, this.message, {
+      host,
+      step,
+      why: reason,
+      next: [...next],
+      evidence: [...evidence],
+      cause: this,
+      ...details,
+    });
+  }
+
   /** The shape that `--json` prints. */
   toJSON(): Record<string, unknown> {
     const { code, host, step, why, next, evidence } = this;

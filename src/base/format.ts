@@ -43,3 +43,6 @@ export const formatSome = (words: readonly string[], most = 3): string =>
   words.length > most ? t`${words.slice(0, most).join(', ')} and ${words.length - most} more` : words.join(', ');
 
 export const capitalize = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+
+/** A time in names of files and folders: 20261121T113000Z. */
+export const formatStamp = (at: number | Date): string => new Date(at).toISOString().replace(/[-:]|\.\d+/g, '');

@@ -142,7 +142,7 @@ async function findOldEndpoints(
     [...transports].map(async ([host, transport]) => {
       const args = [...new Set([...old, ...present])];
       const options = { args, privileged: true, timeoutMs: 15_000, label: t`look for endpoints in clients’ settings` };
-      // The change itself is done; what cannot be looked at is left out.
+      // The change itself has succeeded, so hosts that cannot be inspected are skipped.
       const output = await transport.exec(SCRIPT, options).catch(() => undefined);
       const named = new Map<string, string[]>();
       for (const line of output?.stdout.toString().split('\n') ?? []) {

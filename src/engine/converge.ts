@@ -2,6 +2,7 @@
 
 import { asWizardError, WizardError } from '../base/errors.ts';
 import type { HostFacts } from '../base/facts.ts';
+import { formatStamp } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { quote } from '../base/quote.ts';
 import type { CaSource } from '../ca/types.ts';
@@ -9,7 +10,7 @@ import { listMembers } from '../etcd/members.ts';
 import type { HeldLock } from '../hosts/lock.ts';
 import type { Transport } from '../hosts/transport.ts';
 import type { CertificateAuthority } from '../pki/types.ts';
-import { listAdoptedUrls, mayServePlain } from '../plan/adopted.ts';
+import { canServeWithoutTls, listAdoptedUrls } from '../plan/adopted.ts';
 import { isSamePlan } from '../plan/compare-plans.ts';
 import type { RevokedCertificate } from '../plan/controller-state.ts';
 import type { PlanInput } from '../plan/input.ts';
@@ -61,7 +62,7 @@ async function connectAndRun(given: ConvergeOptions): Promise<RoundResult> {
     }
     options = (await options.operation.settle?.(options, transports)) ?? options;
     const refused = toUnreachableHosts(pickMembers(options.profile, errors));
-    const stamp = new Date(options.now()).toISOString().replace(/[-:]|\.\d+/g, '');
+    const stamp = formatStamp(options.now());
     const source = await options.authority(transports);
     try {
       let facts: readonly HostFacts[] = [];
@@ -180,7 +181,7 @@ async function apply(
     credentials: async () => (await requireMemberAccess(options.profile, options.state)).credentials,
     stamp,
     peerCredentials: new Map(),
-    plain: mayServePlain(known),
+    plain: canServeWithoutTls(known),
     touched,
   };
   let plan = first;
@@ -269,7 +270,7 @@ async function recordDecisions(options: ConvergeOptions, plan: Plan): Promise<vo
   await record({ token: resolved.token, archives: resolved.archives, ...(waiting && { waits: true }) });
 }
 
-/** Records the end of the operation, and of the cluster its CA and that it has data. Requests left open by a killed run are closed. */
+/** Records the end of the operation, the cluster's CA, and that the cluster has data. Requests left open by a killed run are closed. */
 async function conclude(options: ConvergeOptions, plan: Plan, stamp: string): Promise<string[]> {
   const { profile, profileName, state, record, now, operation } = options;
   const summary = (await operation.conclude?.(options, plan)) ?? [];

@@ -32,7 +32,7 @@ export function assertNoStop(plan: Plan, options: StoppedRun): void {
 
 type StoppedRun = Pick<ConvergeOptions, 'profileName' | 'operation' | 'isUnsaved'>;
 
-/** A replay is looked at first. What else was asked for is no part of a plan. */
+/** After a blocked replay the next step is `plan`. Other operations are not part of that plan, so they are run again. */
 function listNext(remedies: string[], { operation: { command }, profileName, isUnsaved }: StoppedRun): string[] {
   if (command === undefined)
     return [
@@ -100,13 +100,5 @@ export function addProgress(error: WizardError, touched: ReadonlySet<string>, op
     ...(touched.has(CONTROLLER) ? [t`What was made on this machine (CA, client certificates) is kept and used.`] : []),
   ].join(' ');
   const code = error.code === 'interrupted' || hosts.length === 0 ? error.code : 'partly-applied';
-  return new WizardError(code, error.message, {
-    host: error.host,
-    step: error.step,
-    why: [error.why, where].filter(Boolean).join(' '),
-    next,
-    evidence: [...error.evidence],
-    partial: touched.size > 0,
-    cause: error,
-  });
+  return error.extend({ code, why: where, next, partial: touched.size > 0 });
 }

@@ -124,7 +124,7 @@ export async function countForeignKeys(transport: Transport, { etcdProcesses }: 
 }
 
 /**
- * Members that get names may have them in their certificates only afterwards; their addresses are in them always.
+ * Falls back to IP addresses, which certificates always have. New DNS names may not be in them yet.
  * @param moves members may have other addresses still
  * @returns undefined if no member answers
  */
@@ -168,7 +168,7 @@ async function dialAll(
   return dialMatrix(new Map(transports), members, { controller: true, timeoutMs: DIAL_MS, signal });
 }
 
-/** What belongs to the profile's hosts. */
+/** Keeps only the entries of the profile's hosts. */
 export const pickMembers = <T>({ hosts }: Profile, byName: ReadonlyMap<string, T>): Map<string, T> =>
   new Map([...byName].filter(([name]) => hosts.some((host) => host.name === name)));
 

@@ -24,7 +24,7 @@ import type { ConvergeOptions } from './options.ts';
  */
 export type PlanNow = (locks?: readonly Pick<HeldLock, 'host' | 'lastRelease'>[]) => Promise<Plan>;
 
-/** After longer than this people may have changed something themselves. */
+/** An older plan is not reused, since the hosts may have been changed manually. */
 const RECENT_MS = 10_000;
 
 /** @returns the planning function; a run plans more than once, with the same stamp and the same new token */
@@ -81,7 +81,7 @@ export async function createPlanner(
       for (const job of jobs ?? []) Object.assign(input, await job.readInput(options, gathered.facts, known));
       return { input, plan: planWith(input) };
     };
-    const { input: observed, plan: first } = await readUntilSettled(read, signal);
+    const { input: observed, plan: first } = await readUntilStable(read, signal);
     facts = observed.facts;
     const needed = listNeededArchives(first);
     const archives = needed.size > 0 ? await options.archives?.examine(needed, known.resolved?.archives) : undefined;
@@ -155,14 +155,14 @@ const READINGS = 4;
  * A conclusion therefore counts only if the next reading confirms it.
  * @throws WizardError `interrupted`, and errors of `read`
  */
-export async function readUntilSettled(read: () => Promise<Reading>, signal: AbortSignal): Promise<Reading> {
+export async function readUntilStable(read: () => Promise<Reading>, signal: AbortSignal): Promise<Reading> {
   let reading = await read();
   for (let count = 1; count < READINGS; count += 1) {
     const before = formatConclusions(reading);
     if (before === '') break;
     await pause(PAUSE_MS, signal);
     reading = await read();
-    if (formatConclusions(reading) === before && !reading.input.facts.some(isInMotion)) break;
+    if (formatConclusions(reading) === before && !reading.input.facts.some(hasChangingService)) break;
   }
   return reading;
 }
@@ -176,5 +176,5 @@ function formatConclusions({ input: { takeOver }, plan: { findings, actions } }:
   return [...stops.map(({ id, hosts }) => `${id} ${hosts.join()}`), ...takeovers.map(({ id }) => id)].join('\n');
 }
 
-const isInMotion = ({ services }: HostFacts): boolean =>
+const hasChangingService = ({ services }: HostFacts): boolean =>
   Object.values(services).some(({ active }) => active === 'activating' || active === 'deactivating');

@@ -11,7 +11,7 @@ import { getLayout } from '../runtimes/layout.ts';
 import SCRIPT from './check-boot.sh';
 import type { ConvergeOptions } from './options.ts';
 
-/** Members that run as they were built may have a service of another name. @throws WizardError `proof` */
+/** Skips adopted members whose service has another name. @throws WizardError `proof` */
 export async function verifyBoot(
   { profile, state, signal, jobs = [] }: Pick<ConvergeOptions, 'profile' | 'jobs' | 'state' | 'signal'>,
   transports: ReadonlyMap<string, Transport>,

@@ -88,7 +88,7 @@ export async function verifyRun(
     ),
   );
   await storeRevocations(options, { members, credentials, transports }, readOnly);
-  // A plan with nothing to do has just found it so, and a renewal leaves all but certificates as it is.
+  // An empty plan has just checked this, and a renewal changes only certificates.
   if (!readOnly && renews === undefined && options.embedded === undefined) {
     const { verifyBoot } = await import('./prove-boot.ts');
     await verifyBoot(options, transports);

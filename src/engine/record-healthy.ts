@@ -1,4 +1,4 @@
-/** Records what the hosts are like once a run has proved their cluster healthy: the doctor compares them later. */
+/** Records the hosts' state after a verified run, as a baseline for the doctor. */
 
 import type { HostFacts } from '../base/facts.ts';
 import { listMembers } from '../etcd/members.ts';
@@ -6,7 +6,7 @@ import type { Transport } from '../hosts/transport.ts';
 import { listFactQuestions } from '../plan/questions.ts';
 import type { ConvergeOptions } from './options.ts';
 
-/** Reads them again after a run has changed them. Leaves out those that do not answer as expected. */
+/** Gathers facts again after a run has changed the hosts. Leaves out hosts that fail. */
 export async function readChangedHosts(
   { profile, state, embedded, jobs, signal }: ConvergeOptions,
   transports: ReadonlyMap<string, Transport>,

@@ -36,7 +36,7 @@ export async function verifyRevocation(
   const samples = await withLinks({ members: listMembers(profile), credentials, transports }, (links) =>
     sampleLinks(links, signal),
   );
-  // etcd looks into its list after the handshake, and closes the connection without a word.
+  // etcd checks the CRL after the handshake, and closes the connection without an alert.
   const accepting = samples.flatMap(({ endpoint, failedAt }) => (failedAt === undefined ? [endpoint.name] : []));
   if (accepting.length > 0)
     throw new WizardError('proof', t`The revoked certificate is still accepted by ${formatList(accepting)}.`, {

@@ -1,4 +1,4 @@
-/** Verifies the phase of a change of CAs by what members accept. */
+/** Verifies a phase of a CA rotation by the certificates that members accept. */
 
 import { WizardError } from '../base/errors.ts';
 import { formatList } from '../base/format.ts';
@@ -13,7 +13,7 @@ import type { ConvergeOptions, Operation } from './options.ts';
 /** A renewal restarts no member, and a change of members may leave the others as they are: neither completes a phase. */
 export const canCompletePhase = ({ allowed }: Operation): boolean => allowed.renews === undefined && !allowed.postpones;
 
-/** What members must make of the client certificate that was kept: of the new CA at first, then of the old one. */
+/** How members must treat the probe certificate in each phase: it is from the new CA at first, then from the old one. */
 const EXPECTED: Record<Rotation['phase'], { ca: 'new' | 'old'; isAccepted: boolean }> = {
   trust: { ca: 'new', isAccepted: true },
   certificates: { ca: 'old', isAccepted: true },

@@ -6,12 +6,12 @@
  * etcd's start fails until the disk is there; the service manager tries again as after any other failure.
  */
 
-/** The kubelet cannot ask what is mounted, only whether a file exists: this one is on the disk. Facts count it as no data. */
+/** A marker on the disk, because the kubelet can check for a file but not for a mount. Facts do not count it as data. */
 const DISK_FILE = '.etcd-wizard.disk';
 
 export const getDiskFile = (disk: string): string => `${disk}/${DISK_FILE}`;
 
-/** Other mount points are not guarded: what hosts report goes into files that root runs. */
+/** Only plain mount points are guarded, because paths from hosts end up in files that root runs. */
 export const isPlainPath = (path: string): boolean => /^(\/[\w.@+-]+)+$/.test(path);
 
 /** systemd's name of a mount point, as systemd-escape(1) makes it. */
@@ -39,7 +39,7 @@ export function renderDiskSettings(disks: readonly string[]): { unit: string; se
   };
 }
 
-/** OpenRC tries a start only once, so that this one waits. */
+/** OpenRC does not retry a failed start, so the script itself waits for the disk. */
 export const renderDiskWait = (disks: readonly string[]): string =>
   disks
     .map(
@@ -61,7 +61,7 @@ export const withoutDiskSettings = (unit: string): string =>
     '',
   );
 
-/** Disks without which the member does not start, by its unit, service script or manifest. */
+/** Reads the disks that a member waits for from its unit, service script or manifest. */
 export const readDisks = (text: string): string[] => [
   ...new Set(
     [...text.matchAll(/(?:mountpoint -q |grep -qF " )(\/\S+)|path: (\/\S+)\/\.etcd-wizard\.disk$/gm)].map(

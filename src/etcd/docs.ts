@@ -10,7 +10,7 @@ const SEVERITIES: Record<KnownFault['severity'], string> = {
 };
 
 const listFixes = ({ affected }: KnownFault): string[] =>
-  Object.entries(affected).flatMap(([minor, [, mended]]) => (mended === undefined ? [] : `${minor}.${mended}`));
+  Object.entries(affected).flatMap(([minor, [, fixedIn]]) => (fixedIn === undefined ? [] : `${minor}.${fixedIn}`));
 
 /** @returns a Markdown table with a heading row for each severity */
 export function renderReleasesTable(): string {

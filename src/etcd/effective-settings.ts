@@ -60,27 +60,27 @@ export function resolveSettings(start: LaunchInput): EffectiveSettings {
   const flags = parseFlags(start.args, version);
   const variables = parseVariables(start.environment, version);
   // The process sees the last variable of a name. An empty one is ignored, but still conflicts with its flag.
-  for (const [flag, said] of variables.values)
-    if (said.at(-1)?.value === '' && !flags.values.has(flag)) variables.values.delete(flag);
+  for (const [flag, values] of variables.values)
+    if (values.at(-1)?.value === '' && !flags.values.has(flag)) variables.values.delete(flag);
   const path = flags.values.get('config-file')?.at(-1) ?? variables.values.get('config-file')?.at(-1);
   const file = path === undefined ? undefined : start.configFile(path.value);
   const read = file === undefined ? undefined : parseConfigFile(file.text, file.path, version);
   const layers = path === undefined ? [variables.values, flags.values] : [variables.values, flags.values, read?.values];
-  const names = new Set(layers.flatMap((createLayer) => [...(createLayer?.keys() ?? [])]));
+  const names = new Set(layers.flatMap((layer) => [...(layer?.keys() ?? [])]));
   const settings = [...names].flatMap((flag): EffectiveSetting[] => {
     const all = layers.flatMap((layer) => layer?.get(flag) ?? []).toReversed();
-    const counts = path === undefined || flag === 'config-file' ? all[0] : read?.values.get(flag)?.at(-1);
-    const hidden = all.filter((each) => each !== counts);
-    return counts === undefined ? [] : [{ flag, ...counts, ...(hidden.length > 0 && { hidden }) }];
+    const winner = path === undefined || flag === 'config-file' ? all[0] : read?.values.get(flag)?.at(-1);
+    const hidden = all.filter((each) => each !== winner);
+    return winner === undefined ? [] : [{ flag, ...winner, ...(hidden.length > 0 && { hidden }) }];
   });
-  const said = (flag: string) => settings.find((each) => each.flag === flag)?.value;
-  const hiddenBy = (flag: string) => layers.flatMap((layer) => layer?.get(flag) ?? []).toReversed();
-  const defaults = new Map(listDefaults(said, version, path !== undefined));
+  const getValue = (flag: string) => settings.find((each) => each.flag === flag)?.value;
+  const listOverridden = (flag: string) => layers.flatMap((layer) => layer?.get(flag) ?? []).toReversed();
+  const defaults = new Map(listDefaults(getValue, version, path !== undefined));
   // Settings that --config-file overrides without setting them are listed too: they often surprise users.
-  for (const flag of names) if (said(flag) === undefined && !defaults.has(flag)) defaults.set(flag, '');
+  for (const flag of names) if (getValue(flag) === undefined && !defaults.has(flag)) defaults.set(flag, '');
   for (const [flag, value] of defaults) {
-    if (said(flag) !== undefined) continue;
-    const hidden = hiddenBy(flag);
+    if (getValue(flag) !== undefined) continue;
+    const hidden = listOverridden(flag);
     settings.push({ flag, value, from: t`etcd’s default`, kind: 'default', ...(hidden.length > 0 && { hidden }) });
   }
   return {
@@ -101,13 +101,13 @@ interface SettingsLayer {
   unknown: EffectiveSettings['unknown'];
 }
 
-const layer = (): SettingsLayer => ({ values: new Map(), unknown: [] });
+const createLayer = (): SettingsLayer => ({ values: new Map(), unknown: [] });
 const addValue = ({ values }: SettingsLayer, flag: string, value: SettingValue): void =>
   void values.set(flag, [...(values.get(flag) ?? []), value]);
 
 /** Parses like Go's flag package: the first argument that is not a flag ends the flags. */
 function parseFlags(args: readonly SourcedValue[], version: string | undefined): SettingsLayer {
-  const found = layer();
+  const found = createLayer();
   for (let at = 0; at < args.length; at++) {
     const word = args[at];
     const [, name, equals, inline = ''] = /^--?([^-=][^=]*)(=)?([\s\S]*)$/.exec(word?.value ?? '') ?? [];
@@ -122,7 +122,7 @@ function parseFlags(args: readonly SourcedValue[], version: string | undefined):
 }
 
 function parseVariables(environment: LaunchInput['environment'], version: string | undefined): SettingsLayer {
-  const found = layer();
+  const found = createLayer();
   for (const { name, value, from } of environment) {
     if (!name.startsWith('ETCD_') || IGNORED_VARIABLES.test(name)) continue;
     const flag = toFlagOfVariable(name);
@@ -137,14 +137,15 @@ function parseConfigFile(
   place: string,
   version: string | undefined,
 ): SettingsLayer & { broken?: string } {
-  if (isNestedTooDeeply(text)) return { ...layer(), broken: t`it is nested too deeply` };
+  if (isNestedTooDeeply(text)) return { ...createLayer(), broken: t`it is nested too deeply` };
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false });
   const problem = document.errors[0];
-  if (problem !== undefined) return { ...layer(), broken: t`line ${problem.linePos?.[0].line ?? 1}: ${problem.code}` };
-  if (document.contents === null) return layer();
-  if (!isMap(document.contents)) return { ...layer(), broken: t`it contains no "key: value" pairs` };
-  const found = layer();
+  if (problem !== undefined)
+    return { ...createLayer(), broken: t`line ${problem.linePos?.[0].line ?? 1}: ${problem.code}` };
+  if (document.contents === null) return createLayer();
+  if (!isMap(document.contents)) return { ...createLayer(), broken: t`it contains no "key: value" pairs` };
+  const found = createLayer();
   const visit = (node: unknown, path: string[]): void => {
     if (!isMap(node)) return;
     for (const { key, value } of node.items) {

@@ -6,15 +6,15 @@ import { getMinorVersion } from './versions.ts';
 
 export type { KnownFault, Need } from './known-faults-table.ts';
 
-/** What is known of a cluster. A need that is left out is unknown. */
+/** What is known of a cluster. An absent field is unknown. */
 export type Situation = Partial<Record<Need, boolean>>;
 
 const SEVERITIES: readonly KnownFault['severity'][] = ['data', 'start', 'security', 'other'];
 
 export function isAffected({ affected }: Pick<KnownFault, 'affected'>, version: string): boolean {
   const patch = Number.parseInt(version.split('.')[2] ?? '', 10);
-  const [first, mended = Number.POSITIVE_INFINITY] = affected[getMinorVersion(version)] ?? [];
-  return first !== undefined && patch >= first && patch < mended;
+  const [first, fixedIn = Number.POSITIVE_INFINITY] = affected[getMinorVersion(version)] ?? [];
+  return first !== undefined && patch >= first && patch < fixedIn;
 }
 
 /** @returns the faults of a release, the worst first, and without those that cannot matter in this situation */
@@ -25,9 +25,9 @@ export const findKnownFaults = (version: string, situation: Situation = {}): Kno
 
 /** "3.3.21", "3.6.0 to 3.6.3", "3.4.25 and later 3.4": the releases with a fault, one text for each minor version. */
 export const listFaultyReleases = ({ affected }: Pick<KnownFault, 'affected'>): string[] =>
-  Object.entries(affected).map(([minor, [first, mended]]) => {
-    if (mended === undefined) return first === 0 ? t`all of ${minor}` : t`${minor}.${first} and later ${minor}`;
-    return mended === first + 1 ? `${minor}.${first}` : t`${minor}.${first} to ${minor}.${mended - 1}`;
+  Object.entries(affected).map(([minor, [first, fixedIn]]) => {
+    if (fixedIn === undefined) return first === 0 ? t`all of ${minor}` : t`${minor}.${first} and later ${minor}`;
+    return fixedIn === first + 1 ? `${minor}.${first}` : t`${minor}.${first} to ${minor}.${fixedIn - 1}`;
   });
 
 export interface ReleaseRating {
@@ -38,7 +38,7 @@ export interface ReleaseRating {
   faults: KnownFault[];
   /** The release to take instead, if there is a better one. */
   better?: string;
-  /** No known reason speaks against it. */
+  /** It is supported and has no relevant known faults. */
   isRecommended: boolean;
 }
 
@@ -56,7 +56,7 @@ export function rateRelease(version: string, situation: Situation = {}): Release
   return { version, ended, faults, better: isRecommended ? undefined : listNextReleases(version)[0], isRecommended };
 }
 
-/** @returns in one line what speaks against a release; undefined if nothing does */
+/** @returns the main reason to avoid a release, in one line; undefined for a recommended one */
 export function describeRating({ version, ended, faults, isRecommended }: ReleaseRating): string | undefined {
   if (isRecommended) return undefined;
   const harm = ended === undefined ? faults[0]?.harm : t`It gets no more fixes, and has security holes.`;

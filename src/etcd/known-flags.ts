@@ -112,13 +112,13 @@ export function isConfigKey(path: readonly string[], version: string | undefined
 
 /** Defaults that matter to a diagnosis. */
 export function listDefaults(
-  said: (flag: string) => string | undefined,
+  getValue: (flag: string) => string | undefined,
   version: string | undefined,
   configFile: boolean,
 ): readonly [flag: string, value: string][] {
-  const name = said('name') ?? 'default';
+  const name = getValue('name') ?? 'default';
   const old = version !== undefined && compareVersions(version, '3.5.0') < 0;
-  const peerUrls = said('initial-advertise-peer-urls') ?? 'http://localhost:2380';
+  const peerUrls = getValue('initial-advertise-peer-urls') ?? 'http://localhost:2380';
   return [
     ['name', name],
     ['data-dir', `${name}.etcd`],

@@ -5,13 +5,13 @@
 import { createHash } from 'node:crypto';
 
 export interface KnownMembers {
-  /** Hexadecimal, of members that the cluster has or had. */
+  /** Hexadecimal ids of present and former members. */
   ids: readonly string[];
-  /** Of the cluster. */
+  /** The cluster token. */
   token: string | undefined;
 }
 
-/** As etcd numbers the members with which a cluster begins (server/etcdserver/api/membership, computeMemberId). */
+/** etcd's id of a founding member (server/etcdserver/api/membership, computeMemberId). */
 const computeId = (peerUrls: readonly string[], token: string): string =>
   createHash('sha1')
     .update(peerUrls.toSorted().join('') + token)
@@ -19,7 +19,7 @@ const computeId = (peerUrls: readonly string[], token: string): string =>
     .readBigUInt64BE()
     .toString(16);
 
-/** @param members of which one is enough: others may have joined and left since */
+/** One known member is enough: others may have joined and left since. */
 export const hasKnownMember = (
   members: readonly { id: string; peerUrls: readonly string[] }[],
   { ids, token }: KnownMembers,

@@ -30,7 +30,7 @@ export const getPort = (url: URL): number => Number(url.port || (url.protocol ==
 /** A member's id in hexadecimal, as etcdctl shows and takes it; etcd's JSON gateway has it in decimal. */
 export const formatMemberId = (id: string): string => (/^\d{1,20}$/.test(id) ? BigInt(id).toString(16) : id);
 
-/** How many of them must agree for the cluster to work. */
+/** The majority of that many voting members. */
 export const getQuorum = (members: number): number => Math.floor(members / 2) + 1;
 
 /** In the profile's order. */
@@ -50,14 +50,14 @@ export function listMembers(profile: Profile): Member[] {
   });
 }
 
-/** Members listen there, too, whatever addresses their hosts have. */
+/** Members always listen on loopback, which works while their hosts' addresses change. */
 export const listLoopbackMembers = (profile: Profile): Member[] =>
   listMembers(profile).map((member) => ({
     ...member,
     clientUrl: `https://${isIP(member.address) === 6 ? '[::1]' : '127.0.0.1'}:${member.clientPort}`,
   }));
 
-/** URLs that differ only in how they are written are the same for etcd. */
+/** Makes equivalent spellings of a URL compare equal, as they do in etcd. */
 export const normalizeUrl = (url: string): string =>
   /^https?:/i.test(url) && URL.canParse(url.trim()) ? new URL(url.trim()).origin : url;
 

@@ -1,11 +1,11 @@
-/** Where members serve their metrics to others than their own host. */
+/** Metrics listeners that other hosts can reach. */
 import { stripBrackets } from '../pki/hostname.ts';
 import { isLoopback } from '../pki/ip.ts';
 import { isUnspecified } from '../profile/names.ts';
 import type { Profile } from '../profile/schema.ts';
 import { formatUrlHost, getPort } from './members.ts';
 
-/** The metrics port of a member, as others reach it. */
+/** A member's metrics endpoint as seen from other hosts. */
 export interface OpenMetrics {
   name: string;
   scheme: 'http' | 'https';
@@ -18,7 +18,7 @@ export const isOpenMetricsUrl = (text = ''): boolean => {
   return hostname !== 'localhost' && !isLoopback(hostname);
 };
 
-/** Of the members whose metrics are for others, too. */
+/** Leaves out members that serve metrics on loopback only. */
 export const listOpenMetrics = ({ hosts, etcd }: Profile): OpenMetrics[] =>
   hosts.flatMap(({ name, address, metricsUrl = etcd.metricsUrl }) => {
     if (!isOpenMetricsUrl(metricsUrl)) return [];

@@ -10,9 +10,9 @@ interface EtcdPackages {
   lists: string;
   refresh: string;
   install: string;
-  /** Of packages that are installed: apk and dnf leave those alone when told to install them. */
+  /** Upgrades installed packages, which apk and dnf skip on `install`. */
   upgrade: string;
-  /** Of packages whose files are missing or damaged. */
+  /** Reinstalls packages whose files are missing or damaged. */
   reinstall: string;
   remove: string;
 }
@@ -77,7 +77,7 @@ export function hasEtcdPackage({
   return !none && (manager !== 'dnf' || os.id === 'fedora');
 }
 
-/** Where a host has etcd from, or would get it from by default. `version`: absent if its package manager does not know it yet. */
+/** The source of a host's etcd, or its default source if none is installed. `version`: absent if its package manager does not know it yet. */
 export interface EtcdSource {
   from: 'package' | 'elsewhere' | 'nowhere';
   version?: string;

@@ -1,4 +1,6 @@
 /** What a snapshot file holds, and its name. Pure: the caller reads the bytes. */
+
+import { formatStamp } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { BoltError, BoltFile, type ReadAt } from './bolt.ts';
 import { MARK } from './users.ts';
@@ -20,9 +22,9 @@ export interface SnapshotContent {
   revision: number;
   /** History up to this revision is gone, or is deleted at the next start. */
   compacted: number;
-  /** Of the cluster from which it was taken. */
+  /** The members of the cluster that it was taken from. */
   members: { /** Hexadecimal. */ id: string; name: string; peerUrls: string[] }[];
-  /** etcd's own users are on, by a replay. */
+  /** etcd's authentication is enabled and managed by etcd-wizard. */
   limitsClients?: true;
 }
 
@@ -84,7 +86,7 @@ export function compareHashes(
 
 /** Files of one cluster sort by time. @param checksum of the whole file, as `sha256sum` prints it */
 export const formatSnapshotName = (cluster: string, at: Date, revision: number, checksum: string): string =>
-  `${cluster}-${at.toISOString().replace(/[-:]|\.\d+/g, '')}-r${revision}-${checksum.slice(0, 12)}.db`;
+  `${cluster}-${formatStamp(at)}-r${revision}-${checksum.slice(0, 12)}.db`;
 
 /** Hosts that save by themselves add their name to the cluster's. @returns undefined for a file with another name */
 export function parseSnapshotName(
@@ -97,5 +99,5 @@ export function parseSnapshotName(
   return Number.isNaN(at.getTime()) ? undefined : { cluster, at, revision: Number(revision), checksum };
 }
 
-/** "20 December 2026, 14:30 UTC" is the same everywhere. */
+/** Formats a time as "2026-12-20 14:30 UTC" in every language and time zone. */
 export const formatMoment = (at: Date): string => `${at.toISOString().slice(0, 16).replace('T', ' ')} UTC`;

@@ -24,18 +24,18 @@ export interface Latencies {
 }
 
 /** Delay of a heartbeat, milliseconds. The defaults allow for disks within the limit. */
-const lateBy = ({ fsyncMs = 0, roundTripMs = 0 }: Latencies, roundTrips: number): number =>
+const estimateDelay = ({ fsyncMs = 0, roundTripMs = 0 }: Latencies, roundTrips: number): number =>
   Math.min(MAX_ELECTION_MS / 10, (fsyncMs > FSYNC_LIMIT_MS ? fsyncMs : 0) + roundTrips * roundTripMs);
 
 /** Timing with which members do not mistake a delayed heartbeat for a lost leader. */
 export function computeTiming(measured: Latencies): Timing {
-  const heartbeatMs = Math.max(DEFAULT.heartbeatMs, Math.ceil(lateBy(measured, 1.5) / 50) * 50);
+  const heartbeatMs = Math.max(DEFAULT.heartbeatMs, Math.ceil(estimateDelay(measured, 1.5) / 50) * 50);
   return { heartbeatMs, electionMs: heartbeatMs * 10 };
 }
 
 /** Accepts less than {@link computeTiming} advises, so that a slightly longer measurement does not repeat the advice. */
 function fits({ heartbeatMs, electionMs }: Timing, measured: Latencies): boolean {
-  const least = lateBy(measured, 1);
+  const least = estimateDelay(measured, 1);
   return heartbeatMs >= least && electionMs >= 10 * least;
 }
 

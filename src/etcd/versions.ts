@@ -78,7 +78,7 @@ const TABLE: readonly FlagGroup[] = (
   instead,
 }));
 
-const groupOf = (flag: string): FlagGroup | undefined => TABLE.find(({ flags }) => flags.includes(flag));
+const findFlagGroup = (flag: string): FlagGroup | undefined => TABLE.find(({ flags }) => flags.includes(flag));
 
 /**
  * Checks whether a version of etcd knows a flag. etcd only warns about unknown ETCD_ variables, so a misspelt flag, or one of
@@ -86,16 +86,16 @@ const groupOf = (flag: string): FlagGroup | undefined => TABLE.find(({ flags }) 
  * @returns undefined if it exists, else what to do instead
  */
 export function findFlagProblem(flag: string, version: string): string | undefined {
-  const group = groupOf(flag);
+  const group = findFlagGroup(flag);
   if (group === undefined)
     return compareVersions(version, UNKNOWN_SINCE) >= 0
       ? undefined
       : t`no version of etcd has --${flag}; check its spelling`;
   if (group.gone !== '' && compareVersions(version, group.gone) >= 0)
     return t`etcd ${group.gone.replace(/\.0$/, '')} removed it; ${group.instead === '' ? t`leave it out` : t`use ${group.instead.replace(RENAMED, flag.replace(/^experimental-/, ''))}`}`;
-  if (since(group, version)) return undefined;
+  if (isAvailable(group, version)) return undefined;
   const older = `experimental-${flag}`;
-  if (groupOf(older) !== undefined && findFlagProblem(older, version) === undefined)
+  if (findFlagGroup(older) !== undefined && findFlagProblem(older, version) === undefined)
     return t`in etcd ${getMinorVersion(version)} it is called ${older}`;
   return t`it came with etcd ${formatList(group.since.split(' '))}; leave it out or use a later etcd`;
 }
@@ -106,7 +106,7 @@ export function findFlagProblem(flag: string, version: string): string | undefin
  * @param flags names without dashes and their values
  */
 export function findOtherName(flag: string, flags: Readonly<Record<string, unknown>>): string | undefined {
-  const instead = groupOf(flag)?.instead;
+  const instead = findFlagGroup(flag)?.instead;
   if (!flag.startsWith('experimental-') || !instead) return undefined;
   const [name = '', gate] = instead.replace(RENAMED, flag.replace(/^experimental-/, '')).split(/: |=/);
   if (!Object.hasOwn(flags, name)) return undefined;
@@ -114,17 +114,17 @@ export function findOtherName(flag: string, flags: Readonly<Record<string, unkno
 }
 
 /** A listed version counts for its own minor version, the last one also for all later ones. */
-function since(group: FlagGroup, version: string): boolean {
+function isAvailable(group: FlagGroup, version: string): boolean {
   const versions = group.since.split(' ');
   const own = versions.find((each) => getMinorVersion(each) === getMinorVersion(version)) ?? versions.at(-1) ?? '';
   return compareVersions(version, own) >= 0;
 }
 
-const numbersOf = (version: string): number[] => version.split('.').map((part) => Number.parseInt(part, 10) || 0);
+const parseVersion = (version: string): number[] => version.split('.').map((part) => Number.parseInt(part, 10) || 0);
 
 /** Negative if a is older than b. Compares numbers: "3.10" is newer than "3.9". */
 export function compareVersions(a: string, b: string): number {
-  const [left, right] = [numbersOf(a), numbersOf(b)];
+  const [left, right] = [parseVersion(a), parseVersion(b)];
   return [0, 1, 2].map((index) => (left[index] ?? 0) - (right[index] ?? 0)).find((difference) => difference !== 0) ?? 0;
 }
 
@@ -133,10 +133,10 @@ export const getMinorVersion = (version: string): string => version.split('.').s
 
 /**
  * Compares the versions of a cluster's members: "equal" up to the patch release, "upgrading" one minor version apart, which members
- * bear while a cluster is upgraded, or "too-far" (etcdserver, isCompatibleWithVers).
+ * tolerate while a cluster is upgraded, or "too-far" (etcdserver, isCompatibleWithVers).
  */
 export function compareMembers(versions: readonly string[]): 'equal' | 'upgrading' | 'too-far' {
-  const minors = versions.map(numbersOf).map(([major = 0, minor = 0]) => major * 1000 + minor);
+  const minors = versions.map(parseVersion).map(([major = 0, minor = 0]) => major * 1000 + minor);
   const apart = minors.length === 0 ? 0 : Math.max(...minors) - Math.min(...minors);
   return apart === 0 ? 'equal' : apart === 1 ? 'upgrading' : 'too-far';
 }
@@ -166,8 +166,8 @@ export function findUpgradeProblem(
       serving.some((each) => compareVersions(getMinorVersion(each), getMinorVersion(to)) <= 0);
     return isUnfinished && compareMembers([from, to]) === 'upgrading' ? undefined : { kind: 'downgrade' };
   }
-  const [major = 0, minor = 0] = numbersOf(from);
-  const [toMajor = 0, toMinor = 0] = numbersOf(to);
+  const [major = 0, minor = 0] = parseVersion(from);
+  const [toMajor = 0, toMinor = 0] = parseVersion(to);
   if (toMajor !== major) return { kind: 'too-far' };
   const first = (BEFORE_NEXT as Readonly<Record<string, string>>)[getMinorVersion(from)];
   if (first !== undefined && toMinor > minor && compareVersions(from, first) < 0) return { kind: 'too-far', first };

@@ -26,13 +26,13 @@ const KINDS: Record<Kind, string> = {
   list: 'cipher-suites log-output log-outputs',
 };
 
-interface Place {
+interface YamlKey {
   path: readonly string[];
   kind: Kind;
 }
 
 /** Nested keys, and keys whose name differs from the flag's. */
-const PLACES: Readonly<Record<string, Place>> = {
+const SPECIAL_KEYS: Readonly<Record<string, YamlKey>> = {
   ...Object.fromEntries(
     (['', 'peer-'] as const).flatMap((prefix) => {
       const group = prefix === '' ? 'client-transport-security' : 'peer-transport-security';
@@ -50,20 +50,20 @@ const PLACES: Readonly<Record<string, Place>> = {
 };
 
 /** First release that reads the key if later than the flag's own, one for each minor version; `-`: none of that minor version. */
-const LATER: Readonly<Record<string, string>> = {
+const SUPPORTED_SINCE: Readonly<Record<string, string>> = {
   'client-cert-allowed-hostname': '3.4.- 3.5.15',
   'peer-cert-allowed-hostname': '3.4.- 3.5.15',
 };
 
-function placeOf(flag: string): Place | undefined {
-  const own = PLACES[flag];
+function findYamlKey(flag: string): YamlKey | undefined {
+  const own = SPECIAL_KEYS[flag];
   if (own) return own;
   const kind = (Object.keys(KINDS) as Kind[]).find((each) => KINDS[each].split(' ').includes(flag));
   return kind && { path: [flag], kind };
 }
 
 /** `--flag` alone switches a boolean flag on; the next word is not its value (Go's flag package). */
-export const isBooleanSetting = (flag: string): boolean => placeOf(flag)?.kind === 'boolean';
+export const isBooleanSetting = (flag: string): boolean => findYamlKey(flag)?.kind === 'boolean';
 
 /**
  * Checks a value against the flag's type on the command line and in a variable (Go's flag package). etcd does not start with
@@ -71,25 +71,25 @@ export const isBooleanSetting = (flag: string): boolean => placeOf(flag)?.kind =
  * @returns undefined if it fits or the type is unknown, else what was expected
  */
 export function findValueProblem(flag: string, value: string): string | undefined {
-  const place = placeOf(flag);
+  const place = findYamlKey(flag);
   if (place === undefined) return undefined;
   const { kind } = place;
   const fits =
-    typed(kind, value) !== undefined || (kind === 'boolean' && /^([01tTfF]|TRUE|FALSE|True|False)$/.test(value));
+    toYamlValue(kind, value) !== undefined || (kind === 'boolean' && /^([01tTfF]|TRUE|FALSE|True|False)$/.test(value));
   return fits ? undefined : t`"${value}" is not ${EXPECTED[kind]}`;
 }
 
 /** @returns undefined if etcd reads this value from its configuration file, else why not */
 export function findYamlProblem(flag: string, value: string, version: string): string | undefined {
-  const place = placeOf(flag);
+  const place = findYamlKey(flag);
   if (place === undefined)
     return t`etcd has it on the command line only, and members under OpenRC have a configuration file`;
-  const later = LATER[flag]?.split(' ').find((each) => getMinorVersion(each) === getMinorVersion(version));
+  const later = SUPPORTED_SINCE[flag]?.split(' ').find((each) => getMinorVersion(each) === getMinorVersion(version));
   if (later?.endsWith('-'))
     return t`etcd ${getMinorVersion(version)} has it on the command line only, and members under OpenRC have a configuration file`;
   if (later !== undefined && compareVersions(version, later) < 0)
     return t`etcd reads it from a configuration file since ${later} only, and members under OpenRC have one`;
-  return typed(place.kind, value) === undefined ? t`"${value}" is not ${EXPECTED[place.kind]}` : undefined;
+  return toYamlValue(place.kind, value) === undefined ? t`"${value}" is not ${EXPECTED[place.kind]}` : undefined;
 }
 
 const EXPECTED: Record<Kind, string> = {
@@ -105,7 +105,7 @@ const EXPECTED: Record<Kind, string> = {
 const UNITS: Readonly<Record<string, number>> = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 };
 
 /** @returns the value for the YAML file, undefined if it is not of that type */
-function typed(kind: Kind, value: string): unknown {
+function toYamlValue(kind: Kind, value: string): unknown {
   switch (kind) {
     case 'text':
       return value;
@@ -172,8 +172,8 @@ export function renderYaml(
 ): string {
   const content: Record<string, unknown> = {};
   for (const [flag, value] of [...settings, ...listMissingDefaults(settings, version)]) {
-    const place = placeOf(flag);
-    const known = place && typed(place.kind, value);
+    const place = findYamlKey(flag);
+    const known = place && toYamlValue(place.kind, value);
     if (known === undefined) continue;
     const [first = '', second] = place?.path ?? [];
     if (second === undefined) content[first] = known;
@@ -198,8 +198,8 @@ export function readYaml(text: string): Record<string, string> | undefined {
   const settings = Object.entries(content).flatMap(([key, value]): [string[], unknown][] =>
     isObject(value) ? Object.entries(value).map(([inner, each]) => [[key, inner], each]) : [[[key], value]],
   );
-  return Object.fromEntries(settings.map(([path, value]) => [toVariableName(flagOf(path)), String(value ?? '')]));
+  return Object.fromEntries(settings.map(([path, value]) => [toVariableName(toFlag(path)), String(value ?? '')]));
 }
 
-const flagOf = (path: readonly string[]): string =>
-  Object.entries(PLACES).find(([, place]) => place.path.join('/') === path.join('/'))?.[0] ?? path.join('-');
+const toFlag = (path: readonly string[]): string =>
+  Object.entries(SPECIAL_KEYS).find(([, place]) => place.path.join('/') === path.join('/'))?.[0] ?? path.join('-');

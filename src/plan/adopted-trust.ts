@@ -11,7 +11,7 @@ import { joinPem } from './rotation.ts';
 import type { Action, FileChange } from './types.ts';
 import { type ClusterView, type HostView, isRunning } from './view.ts';
 
-export function planFormerTrust(cluster: ClusterView, view: HostView): Action[] {
+export function planAdoptedTrust(cluster: ClusterView, view: HostView): Action[] {
   const { facts, layout, name } = view;
   const { client, peer } = cluster.input.state.ca;
   // One file may serve both ports.

@@ -16,26 +16,26 @@ import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
 /** Until the first replay is over, members may serve without TLS only. Those of a control plane always have it. */
-export const mayServePlain = ({ adopted = {} }: Pick<ControllerState, 'adopted'>): boolean =>
+export const canServeWithoutTls = ({ adopted = {} }: Pick<ControllerState, 'adopted'>): boolean =>
   Object.values(adopted).some(({ isControlPlane }) => !isControlPlane);
 
-/** The client URLs of members that still run as they were built. */
+/** The client URLs of adopted members that still have their original configuration. */
 export const listAdoptedUrls = ({ adopted = {} }: Pick<ControllerState, 'adopted'>): string[] =>
   Object.values(adopted).flatMap(({ settings }) =>
     (settings['advertise-client-urls'] ?? '').split(',').filter(Boolean).map(normalizeUrl),
   );
 
-/** Where a member's own settings name the CAs that it trusts. */
+/** The trusted CA files in an adopted member's settings. */
 export const listTrustFiles = (member: AdoptedMember | undefined): string[] => [
   ...new Set(['trusted-ca-file', 'peer-trusted-ca-file'].flatMap((flag) => member?.settings[flag] || [])),
 ];
 
-/** During the first phase of a change of CAs adopted members learn to trust the new one; nothing else of them changes. */
-export const learnsTrustOnly = ({ input: { state } }: Pick<ClusterView, 'input'>, { former }: HostView): boolean =>
+/** In the first phase of a CA rotation, adopted members only get the new CA added to their trust files. */
+export const isTrustUpdateOnly = ({ input: { state } }: Pick<ClusterView, 'input'>, { former }: HostView): boolean =>
   former !== undefined && state.rotation?.phase === 'trust';
 
 /**
- * What comes before the member's new files, while the others keep the quorum. Its data changes hands while it is stopped, so that
+ * Prepares an adopted member for its new files while the others keep the quorum. Its data changes owner while it is stopped, so that
  * etcd writes no further file as the former user.
  */
 export function planConversion({ input }: ClusterView, view: HostView): Action[] {
@@ -77,7 +77,7 @@ const getUrlHosts = (urls = ''): string[] =>
   urls.split(',').flatMap((url) => (URL.canParse(url) ? new URL(url).hostname : []));
 
 /**
- * What clients and the administrator will notice, a sentence each.
+ * Lists the changes that clients and the administrator will notice, one sentence each.
  * @param before the member's settings when it was adopted, by flag
  * @param after this cluster's settings
  */

@@ -31,7 +31,7 @@ export function getPresentVersion(view: HostView): string | undefined {
 /** The versions of etcd before and after this plan; undefined if it stays, or if the present one is not known. */
 export function findVersionChange(view: HostView): { from: string; to: string } | undefined {
   const { archive, upgradesPackage, returnsToPackage, podVersion, process, version: to } = view;
-  // A process tells its version if its program was replaced, as by an upgrade of the distribution: its next start changes the version.
+  // A process reports its version if its program was replaced, as by an upgrade of the distribution: its next start changes the version.
   const isKnown = archive || upgradesPackage || returnsToPackage || podVersion || process?.version;
   const from = isKnown ? getPresentVersion(view) : undefined;
   return from === undefined || to === undefined || from === to ? undefined : { from, to };

@@ -1,4 +1,4 @@
-/** What a host has to start at its next boot, and what it would not start. */
+/** The services that a host has to start at boot, and the check that they are enabled. */
 
 import type { HostFacts } from '../base/facts.ts';
 import { t } from '../base/language.ts';

@@ -33,7 +33,7 @@ function listLeaves(cluster: ClusterView): LeafSpec[] {
   const kinds = { ...state.resolved?.keyAlgorithms, ...authority?.keyAlgorithms };
   return listLeafSpecs(profile, kinds, listEffectiveNames(cluster)).map((leaf) => {
     const cap = authority?.cappedDays[leaf.id] ?? leaf.validityDays;
-    // If less than a day is left, the CA itself cuts it to the hour.
+    // With less than a day left, the CA shortens the validity itself.
     return { ...leaf, validityDays: Math.max(1, Math.min(leaf.validityDays, Math.floor(cap))) };
   });
 }
@@ -61,13 +61,13 @@ export const checkClientCertificates = (cluster: ClusterView): DueLeaf[] =>
       const checked = checkLeaf(cluster, leaf, cluster.input.state.clients[leaf.commonName], () => []);
       return {
         ...checked,
-        ...(isLent(cluster, checked) && { reasons: [] }),
+        ...(isBorrowedFromHost(cluster, checked) && { reasons: [] }),
         request: findOpenRequest(cluster.input, leaf, 'here'),
       };
     });
 
 /** "profile recover" takes a host's own certificate where the CA's key is missing. Members accept it as any other. */
-function isLent(cluster: ClusterView, { found }: DueLeaf): boolean {
+function isBorrowedFromHost(cluster: ClusterView, { found }: DueLeaf): boolean {
   const { input, ca } = cluster;
   const { state, profile, now } = input;
   const isKeyless = hasOwnAuthority(profile) && state.ca.client?.hasKey === false;

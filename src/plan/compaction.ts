@@ -10,7 +10,7 @@ import type { ClusterView, HostView } from './view.ts';
 const keepsHistory = ({ hasStarted, current }: HostView): boolean =>
   hasStarted && current !== undefined && current.ETCD_AUTO_COMPACTION_RETENTION === undefined;
 
-/** A change of members, which may have to do with one of them down, restarts no other for this. The next replay does. */
+/** A membership change may run with a member down, so it restarts no other member for this. The next replay does. */
 export const isCompactionLeftOut = ({ input }: ClusterView, view: HostView, [flag]: Setting): boolean =>
   input.allowed.postpones === true &&
   keepsHistory(view) &&

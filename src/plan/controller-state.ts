@@ -33,15 +33,15 @@ export interface ControllerState {
   unreadTrust?: string[];
   /** While the cluster is taken down: the command that continues. A host that was off may still have its member. */
   uninstall?: string;
-  /** Begun by a run and finished by none. */
+  /** Operations that a run began and no run has finished. */
   operations?: UnfinishedOperation[];
   /** Where the profile had the external CA when the cluster was last verified. */
   caPlace?: string;
   /** Ids of all members that the cluster was seen to have, hexadecimal. Snapshots are recognized by them. */
   memberIds?: string[];
-  /** Epoch milliseconds of the last proof that succeeded with all members; absent while changes are not proved yet. */
+  /** Epoch milliseconds of the last successful verification with all members; absent while changes are unverified. */
   provedAt?: number;
-  /** Epoch milliseconds of the first proof that succeeded; absent for a cluster that has never been proved. */
+  /** Epoch milliseconds of the first successful verification; absent until then. */
   bootstrappedAt?: number;
 }
 

@@ -30,7 +30,7 @@ export type RunEvent =
   | FeatureEvent
   /** Commands as they run and the lines they print, for the log pane; raw. */
   | { type: 'log'; host: string; stream: 'command' | 'stdout' | 'stderr'; line: string }
-  /** One handshake or one write/read/delete of the proof. `from` is a member name or `controller`. */
+  /** One handshake or one write/read/delete of the verification. `from` is a member name or `controller`. */
   | {
       type: 'proof';
       from: string;

@@ -7,15 +7,15 @@ import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { LeafSpec } from '../pki/types.ts';
 import { type FolderSpec, getPairPaths, type Ownership } from '../runtimes/layout.ts';
-import type { HostText } from '../runtimes/types.ts';
+import type { RenderedFile } from '../runtimes/types.ts';
 import { listProgramChanges } from './archive-actions.ts';
 import { checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
-import { canStop, getServiceName, listConflictingFolders, mustStopFormer } from './foreign.ts';
+import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign.ts';
 import { listExpiredKeys } from './replaced-keys.ts';
 import { getPair, getPendingKeyPath, hasExternalCa } from './requests.ts';
 import { changesDisksOnly, listRestartReasons } from './restart.ts';
 import { planRevocationList } from './revocation.ts';
-import { renderHostTexts } from './texts.ts';
+import { renderMemberFiles } from './texts.ts';
 import type { Content, FileChange } from './types.ts';
 import { type ClusterView, type HostView, hasFormerCa, hasTrustedCa, isRunning } from './view.ts';
 
@@ -41,7 +41,7 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   const renews = cluster.input.allowed.renews !== undefined || view.isControlPlane;
   const certificates = planCertificates(cluster, view);
   if (renews && certificates.leaves.length === 0) return { files: [], reasons: [] };
-  const wanted = renderHostTexts(cluster, view);
+  const wanted = renderMemberFiles(cluster, view);
   const texts = renews
     ? []
     : [...planRevocationList(cluster, view), ...wanted.files.flatMap((file) => compareText(view, file))];
@@ -56,7 +56,7 @@ export function planHostFiles(cluster: ClusterView, view: HostView): HostFiles {
   });
   // Stopping a foreign etcd also disables its service, which may have the same name as ours.
   const disabled =
-    (mustStopFormer(view) && !view.runtime.hasAgent) ||
+    (mustStopFormerMember(view) && !view.runtime.hasAgent) ||
     view.foreign.some((process) => canStop(view, process) && getServiceName(process) === layout.serviceName);
   const enable = !renews && layout.serviceName !== undefined && (view.service?.enabled !== true || disabled);
   const files = [...certificates.files, ...texts];
@@ -100,7 +100,7 @@ const shortenReasons = (reasons: string[]): string[] =>
 export const hasOldTrust = ({ input }: ClusterView, { name }: HostView): boolean =>
   input.state.unreadTrust?.includes(name) === true;
 
-function compareText({ facts, layout }: HostView, { path, text, owned }: HostText): FileChange[] {
+function compareText({ facts, layout }: HostView, { path, text, owned }: RenderedFile): FileChange[] {
   const fact = facts.files[path];
   const content: Content = { kind: 'text', text };
   if (fact === undefined) return [{ path, content, ...owned, change: 'create' }];

@@ -52,7 +52,7 @@ export const canStop = (view: HostView, process: EtcdProcess): boolean =>
  * A removed member ends by itself, and its service manager starts it again and again. If its data were moved aside meanwhile, it would
  * write new data under its old identity.
  */
-export const mustStopFormer = (view: HostView): boolean =>
+export const mustStopFormerMember = (view: HostView): boolean =>
   view.returns && (view.formerService !== undefined || view.runtime.isStarted(view));
 
 /** True if another etcd's data is in our data directory. */

@@ -10,7 +10,7 @@ import type { Action } from './types.ts';
 export const formatPlace = (host: string): string => (host === 'controller' ? t`this machine` : host);
 
 /** @returns actions of the same kind and title, in groups that are never empty */
-export function groupAlikeActions(actions: readonly Action[]): Action[][] {
+export function groupSimilarActions(actions: readonly Action[]): Action[][] {
   const groups = new Map<string, Action[]>();
   for (const action of actions) {
     // In later rounds each member completes all its steps before the next one begins. Timers are set up on all hosts at once.
@@ -44,11 +44,11 @@ function sortByHost(groups: Action[][], order: ReadonlyMap<Action, number>): Act
 /** @returns what a plan shows, and how many warnings it leaves out because the user has accepted them before */
 export function selectFindings(findings: readonly PreflightFinding[]): { shown: PreflightFinding[]; accepted: number } {
   const shown = findings.filter(({ isAccepted }) => !isAccepted);
-  return { shown: groupAlikeFindings(shown), accepted: findings.length - shown.length };
+  return { shown: groupSimilarFindings(shown), accepted: findings.length - shown.length };
 }
 
 /** Hosts with the same finding share one, which names the others at the end of its first sentence. */
-function groupAlikeFindings(findings: readonly PreflightFinding[]): PreflightFinding[] {
+function groupSimilarFindings(findings: readonly PreflightFinding[]): PreflightFinding[] {
   const groups = groupBy(findings, ({ id, severity, what, why, remedy, hosts }) =>
     [id, severity, what, why, ...remedy]
       .join('\n')
@@ -62,6 +62,6 @@ function groupAlikeFindings(findings: readonly PreflightFinding[]): PreflightFin
   });
 }
 
-/** Warnings that the user knows are not repeated. */
+/** Counts the warnings that the user accepted earlier. */
 export const formatAccepted = (count: number): string =>
   t`${formatCount(count, 'warning')} of earlier plans, which you accepted, not repeated`;

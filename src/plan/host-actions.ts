@@ -9,13 +9,13 @@ import { planAction } from './action.ts';
 import { planConversion } from './adopted.ts';
 import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnToPackage } from './archive-actions.ts';
 import { type HostFiles, planHostFiles } from './files.ts';
-import { canStop, getServiceName, listConflictingFolders, mustStopFormer } from './foreign.ts';
+import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign.ts';
 import { planJobs } from './host-packages.ts';
-import type { OperationPlan } from './operation.ts';
+import { type OperationPlan } from './operation.ts';
 import { listWrittenFiles } from './restart.ts';
-import { describeServiceStop, planFormerStop, planMoveAside } from './retire.ts';
+import { describeServiceStop, planMoveAside, planMemberStop } from './retire.ts';
 import { findSlowestRoute } from './round-trip.ts';
-import type { Action, FileChange } from './types.ts';
+import { type Action, type FileChange } from './types.ts';
 import { type ClusterView, type HostView, isRunning } from './view.ts';
 
 export function planHostActions(cluster: ClusterView, view: HostView, prepare: OperationPlan['prepareHost']): Action[] {
@@ -94,8 +94,8 @@ function planTakeover({ input }: ClusterView, view: HostView): Action[] {
   const init = getInit(facts.init);
   const { serviceName = '' } = layout;
   const before = view.formerService ?? serviceName;
-  const former = mustStopFormer(view)
-    ? planFormerStop(name, { ...layout, serviceName: before }, facts.init, t`stop its etcd of before`)
+  const former = mustStopFormerMember(view)
+    ? planMemberStop(name, { ...layout, serviceName: before }, facts.init, t`stop its etcd of before`)
     : [];
   const services = [
     ...new Set(foreign.filter((process) => canStop(view, process)).flatMap((process) => getServiceName(process) ?? [])),

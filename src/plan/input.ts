@@ -109,7 +109,7 @@ export interface ObservedCluster {
   users?: EtcdUsers;
 }
 
-/** As `health` judges it: a read with a quorum shows that the cluster lives, however many members are down. */
+/** The same rule as `health`: one quorum read shows that the cluster serves, however many members are down. */
 export const isServing = ({ observed }: Pick<PlanInput, 'observed'>): boolean => (observed?.serving.length ?? 0) > 0;
 
 /** One TCP dial from a host (or the controller) to a member's port. */

@@ -20,7 +20,7 @@ export interface CredentialsTarget {
 export interface Interaction extends ConnectQuestions {
   /** Confirms sending credentials to an address that only the profile names. Asked once for each profile and address. */
   sendCredentials(target: CredentialsTarget): Promise<boolean>;
-  /** Has the cluster's name typed before its data is taken away. @param text what is to happen. False: the user goes back */
+  /** Asks the user to type the cluster's name before its data is removed. @param text what is to happen. False: the user goes back */
   typeName(cluster: string, text: string): Promise<boolean>;
   /** A person reads the plans. Absent where flags agree to them. */
   readsPlans?: true;
@@ -28,7 +28,7 @@ export interface Interaction extends ConnectQuestions {
   acceptPlan(plan: Plan, changed: PlanChange): Promise<boolean>;
 }
 
-/** What a run asks, reports to, and is stopped by. */
+/** A run's link to its front end: prompts, events and cancellation. */
 export interface RunContext {
   interaction: Interaction;
   emit: Emit;

@@ -6,13 +6,13 @@ export const isNewcomer = ({ allowed, observed }: Pick<PlanInput, 'allowed' | 'o
   allowed.joining === member.name && findListed(observed?.members ?? [], member) === undefined;
 
 /**
- * For new data: the host does not have the data of the snapshot yet. The token is new each time, and written after the data.
+ * During a restore: true until the host has the snapshot's data. Each restore has a new token, which is written after the data.
  * @param text the member's configuration
  */
 export const isReplaced = ({ allowed: { newToken } }: PlanInput, text: string | undefined, hasLog: boolean): boolean =>
   newToken !== undefined && !(hasLog && text?.includes(newToken));
 
-/** What is known of the present cluster does not count for the one that takes its place. */
+/** Drops the observed state of a cluster that is about to be replaced. */
 export function withoutFormerCluster(input: PlanInput, hosts: readonly { newcomer: boolean }[]): PlanInput {
   if (input.allowed.newToken === undefined || !hosts.some(({ newcomer }) => newcomer)) return input;
   const { observed, state, ...rest } = input;

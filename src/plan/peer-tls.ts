@@ -1,5 +1,5 @@
 /**
- * The way to https for members whose peer URL in the cluster's member list is http: the doctor's fix, and part of the first replay of
+ * Migrates to https the members whose peer URL in the cluster's member list is http: the doctor's fix, and part of the first replay of
  * an adopted cluster. For any other cluster a replay stops there. The first round updates the files of every member and makes it listen
  * as listed; the second takes one member after another to https. If the list and a member's configuration differ (an interrupted run,
  * or manually changed flags), the list counts. So another run continues where the first one ended, and members that lost their quorum
@@ -12,25 +12,25 @@ import { quoteAll } from '../base/quote.ts';
 import { type EtcdMember, formatMemberId } from '../etcd/members.ts';
 import { isHttp, toHttps } from '../etcd/peer-tls.ts';
 import { planAction } from './action.ts';
-import { mayServePlain } from './adopted.ts';
+import { canServeWithoutTls } from './adopted.ts';
 import type { Findings } from './finding.ts';
 import { note } from './finding.ts';
 import { buildFilesAction } from './host-actions.ts';
 import type { PlanInput } from './input.ts';
-import { renderHostTexts } from './texts.ts';
+import { renderMemberFiles } from './texts.ts';
 import type { Action, FileChange } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 
 /** A replay changes the peer URLs of adopted clusters only. */
-export const mayMovePeers = ({ allowed, state }: PlanInput): boolean =>
-  allowed.peerUrls === 'https' || (mayServePlain(state) && !allowed.postpones);
+export const canChangePeerUrls = ({ allowed, state }: PlanInput): boolean =>
+  allowed.peerUrls === 'https' || (canServeWithoutTls(state) && !allowed.postpones);
 
 /**
  * The member as the cluster lists it, if other members dial it without TLS. None for a replay, which leaves peer URLs alone. Without a
  * quorum any member that answers still knows the list.
  */
 const findOpenMember = ({ input }: ClusterView, { name }: HostView): EtcdMember | undefined =>
-  mayMovePeers(input) && input.allowed.renews === undefined
+  canChangePeerUrls(input) && input.allowed.renews === undefined
     ? input.observed?.members.find((each) => each.name === name && each.peerUrls.some(isHttp))
     : undefined;
 
@@ -56,8 +56,8 @@ export const planSecondRound = (cluster: ClusterView, views: readonly HostView[]
 function planMemberSwitch(cluster: ClusterView, view: HostView, member: EtcdMember): Action[] {
   const { name, layout } = view;
   const peerUrls = member.peerUrls.map(toHttps);
-  const before = renderHostTexts(cluster, { ...view, peerScheme: 'http' }).files;
-  const files = renderHostTexts(cluster, view).files.flatMap(({ path, text, owned }): FileChange[] => {
+  const before = renderMemberFiles(cluster, { ...view, peerScheme: 'http' }).files;
+  const files = renderMemberFiles(cluster, view).files.flatMap(({ path, text, owned }): FileChange[] => {
     const present = before.find((each) => each.path === path)?.text;
     return present === undefined || present === text
       ? []
@@ -88,7 +88,7 @@ function planMemberSwitch(cluster: ClusterView, view: HostView, member: EtcdMemb
 /** Explains the order of the steps, and why no data is lost. */
 export function notePeerTls(cluster: ClusterView, actions: readonly Action[]): Findings {
   const names = actions.flatMap(({ kind, host }) => (kind === 'member-update' ? [host] : []));
-  if (names.length === 0 || !mayMovePeers(cluster.input)) return [];
+  if (names.length === 0 || !canChangePeerUrls(cluster.input)) return [];
   return note('peers-to-tls', names, {
     what: t`${formatList(names, t`goes`, t`go`)} from http to https between members; all data stays.`,
     why: t`${cluster.state === 'running' ? '' : t`Members do not listen as the cluster lists them: all are started together as listed, so that there is a quorum again. `}First every member gets its peer certificate and can dial with TLS, while ${formatList(names)} still ${names.length === 1 ? t`listens` : t`listen`} without. Then one after another: its URL is changed in the cluster ("member update"), then in its own configuration, and it is restarted. Members are restarted one at a time, with quorum and health looked at between; no data directory is touched. Cut off anywhere, the same command goes on from there.`,

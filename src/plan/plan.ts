@@ -6,8 +6,8 @@ import { countDaysLeft, isRenewalDue } from '../pki/expiry.ts';
 import type { LeafSpec } from '../pki/types.ts';
 import { formatCaPlace, hasOwnAuthority } from '../profile/authority.ts';
 import { planAction } from './action.ts';
-import { learnsTrustOnly } from './adopted.ts';
-import { planFormerTrust } from './adopted-trust.ts';
+import { isTrustUpdateOnly } from './adopted.ts';
+import { planAdoptedTrust } from './adopted-trust.ts';
 import { mergeResolvedArchives } from './archive-actions.ts';
 import { checkClientCertificates, checkHostCertificates, isDue } from './certificates.ts';
 import { noteCompaction } from './compaction.ts';
@@ -73,12 +73,12 @@ export function planCluster(input: PlanInput, operation: OperationPlan = {}): Pl
     ...planPhase(input.state),
     ...planController(cluster, requests),
     ...orderFirstRound(cluster, order)
-      .filter(takesPart(cluster))
+      .filter(isParticipant(cluster))
       .flatMap((view) =>
         requests?.isHeldBack(view.name)
           ? requests.actionsFor(view)
-          : learnsTrustOnly(cluster, view)
-            ? planFormerTrust(cluster, view)
+          : isTrustUpdateOnly(cluster, view)
+            ? planAdoptedTrust(cluster, view)
             : (operation.arrangeHost?.(cluster, view, planHost(view)) ?? planHost(view)),
       ),
     // No member listens with TLS before all can dial with it.
@@ -92,7 +92,7 @@ export function planCluster(input: PlanInput, operation: OperationPlan = {}): Pl
       ? steps.filter(({ kind, host }) => kind === 'request' || host === 'controller')
       : (arranged?.actions ?? steps);
   const unwritable = listUnwritable(findings, actions);
-  // Before the other hosts are changed.
+  // Stop before any other host is changed.
   if (unwritable.length > 0)
     return {
       ...base,
@@ -205,7 +205,7 @@ const planClients = (cluster: ClusterView): Action[] =>
   );
 
 /** While adopted members still run as they were built, a change of members leaves all others as they are. */
-const takesPart = ({ input: { allowed }, hosts }: ClusterView) => {
+const isParticipant = ({ input: { allowed }, hosts }: ClusterView) => {
   const isMixed = allowed.postpones && hosts.some(({ former }) => former !== undefined);
   return ({ name }: HostView): boolean => !isMixed || name === allowed.joining;
 };
@@ -229,7 +229,7 @@ function notePackageLists(views: readonly HostView[]): PreflightFinding {
 export function warnOfOutage({ input: { profile } }: ClusterView, actions: readonly Action[]): Findings {
   const restarts = actions.filter((action) => action.kind === 'restart' && action.wasRunning);
   const restarted = [...new Set(restarts.map(({ host }) => host))];
-  // Also hosts that cannot be reached now have a member.
+  // Counts the profile's hosts, since unreachable ones have a member, too.
   if (profile.hosts.length > 2 || restarted.length === 0) return [];
   return warn('restart-outage', restarted, {
     what: t`The cluster will be away for some seconds while ${formatList(restarted, t`restarts`, t`restart`)}.`,

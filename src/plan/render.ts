@@ -8,7 +8,7 @@ import { formatCount } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import type { LeafSpec } from '../pki/types.ts';
 import type { PreflightFinding } from './finding.ts';
-import { formatAccepted, formatPlace, groupAlikeActions, selectFindings } from './groups.ts';
+import { formatAccepted, formatPlace, groupSimilarActions, selectFindings } from './groups.ts';
 import type { Action, FileChange, Plan } from './types.ts';
 
 const SEVERITY: Record<PreflightFinding['severity'], string> = { stop: t`STOP`, warn: t`WARNING`, note: t`note` };
@@ -72,7 +72,7 @@ interface Row {
 }
 
 function toRows(actions: readonly Action[]): Row[] {
-  return groupAlikeActions(actions).map((same) => {
+  return groupSimilarActions(actions).map((same) => {
     const files = same.reduce((sum, action) => sum + (action.kind === 'files' ? action.files.length : 0), 0);
     return {
       hosts: [...new Set(same.map(({ host }) => formatPlace(host)))].join(' '),

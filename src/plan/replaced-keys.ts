@@ -1,5 +1,6 @@
 /** Private keys that were replaced on a host: where they are, and which of them a run deletes. Pure. */
 import { posix } from 'node:path';
+import { formatStamp } from '../base/format.ts';
 import type { Layout } from '../runtimes/layout.ts';
 import type { ClusterView, HostView } from './view.ts';
 
@@ -23,11 +24,11 @@ export const listReplacedFolders = (
 export const getVersionLink = ({ versionedFolder }: Layout): string | undefined =>
   versionedFolder && `${versionedFolder.path}/.current`;
 
-/** Keys replaced more than 30 days ago, before the last proof of the cluster's health, and before any unfinished change. */
+/** Keys replaced more than 30 days ago, before the last verification of the cluster, and before any unfinished change. */
 export function listExpiredKeys({ input: { state, now } }: ClusterView, { facts, layout }: HostView): string[] {
   const { rotation, restore, operations = [], provedAt = 0 } = state;
   const begun = [rotation?.since, restore?.begunAt, ...operations.map(({ begunAt }) => begunAt)];
-  const limit = toStamp(Math.min(provedAt, now - KEPT_MS, ...begun.filter((at) => at !== undefined)));
+  const limit = formatStamp(Math.min(provedAt, now - KEPT_MS, ...begun.filter((at) => at !== undefined)));
   const present = facts.files[getVersionLink(layout) ?? '']?.target ?? '';
   const backups = `${layout.backupRoot}/`;
   return (facts.replacedKeys ?? []).filter((path) => {
@@ -37,10 +38,8 @@ export function listExpiredKeys({ input: { state, now } }: ClusterView, { facts,
   });
 }
 
-const toStamp = (at: number): string => new Date(at).toISOString().replace(/[-:]|\.\d+/g, '');
-
 /** Folders are named after the time of their run; those that a host renewed by itself have seconds. Others count as new. */
 function readStamp(name: string): string {
   const [, seconds] = /^renewed-(\d{9,11})$/.exec(name) ?? [];
-  return seconds === undefined ? (/^\d{8}T\d{6}Z/.exec(name)?.[0] ?? 'unknown') : toStamp(Number(seconds) * 1000);
+  return seconds === undefined ? (/^\d{8}T\d{6}Z/.exec(name)?.[0] ?? 'unknown') : formatStamp(Number(seconds) * 1000);
 }

@@ -4,7 +4,7 @@ import { formatSome } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { withoutDiskSettings } from '../etcd/data-disk.ts';
 import type { WrittenFile } from '../runtimes/types.ts';
-import type { HostTexts } from './texts.ts';
+import type { MemberFiles } from './texts.ts';
 import type { FileChange } from './types.ts';
 import type { HostView } from './view.ts';
 
@@ -14,7 +14,7 @@ import type { HostView } from './view.ts';
  */
 export function listRestartReasons(
   view: HostView,
-  { files, variables }: HostTexts,
+  { files, variables }: MemberFiles,
   texts: readonly FileChange[],
   trustChanged: boolean,
 ): string[] {
@@ -47,7 +47,7 @@ export const listWrittenFiles = (files: readonly FileChange[]): WrittenFile[] =>
       changesDisksOnly: changesDisksOnly(file),
     }));
 
-/** Only the next start waits for other disks than the last one. */
+/** True if a unit changes only in the disks that it waits for, which needs no restart. */
 export const changesDisksOnly = ({ before, content }: Pick<FileChange, 'before' | 'content'>): boolean =>
   before !== undefined &&
   content.kind === 'text' &&

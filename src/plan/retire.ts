@@ -1,4 +1,4 @@
-/** Steps that end a member on its host: etcd is stopped for good, its files are moved aside. Pure. */
+/** Plans that remove a member from its host: stop and disable etcd, move its files aside. Pure. */
 
 import type { InitSystem } from '../base/facts.ts';
 import { t } from '../base/language.ts';
@@ -19,7 +19,7 @@ export const describeServiceStop = (init: Init, service: string) => ({
 });
 
 /** The service is disabled, too. A pod's manifest leaves the kubelet's folder, and waits beside it. */
-export function planFormerStop(
+export function planMemberStop(
   name: string,
   layout: Layout,
   init: InitSystem,
@@ -29,7 +29,7 @@ export function planFormerStop(
   const { serviceName: service = '' } = layout;
   const runtime = getRuntime(layout);
   return planAction('stop-foreign', name, {
-    // Not the usual one: the journal tells by it where another etcd was stopped.
+    // A separate id, because the default one marks hosts in the journal where a foreign etcd was stopped.
     id: `stop-member:${name}`,
     title,
     why,

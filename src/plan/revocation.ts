@@ -1,6 +1,6 @@
 /**
  * Revoked client certificates: each member has a list of their serial numbers, and refuses them at the handshake. Clusters without
- * revoked certificates have neither list nor flag, since etcd refuses everybody while that file is missing. Pure.
+ * revoked certificates have neither list nor flag, since etcd refuses all clients while that file is missing. Pure.
  */
 
 import type { FileFact, HostFacts } from '../base/facts.ts';
@@ -27,7 +27,7 @@ const PORTS = ['client', 'peer'] as const;
 export const identifyAuthority = ({ publicKey }: Pick<CertificateInfo, 'publicKey'>): string => sha256(publicKey);
 
 /**
- * All that are known. The lists on hosts count, too: this machine may have older records than another one that revoked since, or none after
+ * All known revoked certificates. The CRLs on hosts count, too: this machine may have older records than another one that revoked since, or none after
  * `profile recover`, and adopted members may have a list of their own.
  */
 export const listRevoked = keepResults(1, (cluster: ClusterView): RevokedCertificate[] => {
@@ -54,7 +54,7 @@ export function listRefusedSerials({ revocations, dataDir }: Layout, { files, et
   return isInEffect ? (readList(files[revocations])?.serials ?? []) : [];
 }
 
-/** Under OpenRC the service script has it. */
+/** Under OpenRC the flag is in the service script. */
 const getListPath = ({ current, layout, facts }: HostView, port: Anchor): string | undefined =>
   facts.files[layout.unitFile ?? '']?.content?.includes(`\n${port}-crl-file=`)
     ? layout.revocations
@@ -78,9 +78,9 @@ export interface Revocations {
   ports: Anchor[];
 }
 
-/** What has to be refused: certificates of a CA that members no longer trust are refused anyway. */
+/** The certificates that need a CRL entry: certificates of a CA that members no longer trust are refused anyway. */
 export const getRevocations = keepResults(1, (cluster: ClusterView): Revocations => {
-  const kept = findIndispensable(cluster);
+  const kept = findSerialInUse(cluster);
   const revoked = listRevoked(cluster).filter(({ serial }) => serial !== kept);
   // Another CA may have signed a former one, and accepts its certificates.
   const others = [...Object.values(cluster.cas).flat(), ...cluster.formerCas].filter(
@@ -102,9 +102,9 @@ export const getRevocations = keepResults(1, (cluster: ClusterView): Revocations
 
 /**
  * The certificate with which this machine asks the members, while an external CA has not signed its successor. Refused, it would leave
- * nobody who could install that one.
+ * no client that could install the successor.
  */
-function findIndispensable({ input }: ClusterView): string | undefined {
+function findSerialInUse({ input }: ClusterView): string | undefined {
   if (!hasExternalCa(input)) return undefined;
   const { clients, requests } = input.state;
   const own = listClientsByRights(input.profile).find(({ commonName }) => clients[commonName] !== undefined);
@@ -130,7 +130,7 @@ export function planRevocationList(cluster: ClusterView, { layout, facts }: Host
   return [{ ...change, change: 'replace', reason }];
 }
 
-/** Says what becomes of clients, where running members get another list. */
+/** Warns about the effect on clients when running members get a new CRL. */
 export function noteRevocation(cluster: ClusterView, actions: readonly Action[]): Findings {
   const isRestarted = (host: string) =>
     actions.some((action) => action.kind === 'restart' && action.wasRunning && action.host === host);
@@ -141,7 +141,7 @@ export function noteRevocation(cluster: ClusterView, actions: readonly Action[])
       ? action.host
       : [],
   );
-  const kept = findIndispensable(cluster);
+  const kept = findSerialInUse(cluster);
   const isKept = cluster.input.state.resolved?.revoked?.some(({ serial }) => serial === kept) === true;
   const clients = [...new Set(getRevocations(cluster).revoked.flatMap(({ client }) => client ?? []))];
   return [

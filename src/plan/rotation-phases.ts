@@ -1,4 +1,4 @@
-/** What a run says about a rotation of CAs: the step that begins a phase, and what clients need before and after it. Pure. */
+/** The phases of a CA rotation in a plan: the action that begins one, and what clients need before and after it. Pure. */
 
 import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
@@ -6,7 +6,7 @@ import { quote } from '../base/quote.ts';
 import { isRenewalDue } from '../pki/expiry.ts';
 import type { Profile } from '../profile/schema.ts';
 import { planAction } from './action.ts';
-import { learnsTrustOnly } from './adopted.ts';
+import { isTrustUpdateOnly } from './adopted.ts';
 import { checkHostCertificates, isDue } from './certificates.ts';
 import { type ControllerState, ROTATION_PHASES, type Rotation } from './controller-state.ts';
 import { note, stop, warn } from './finding.ts';
@@ -52,27 +52,27 @@ const formatPhase = (phase: Phase): string =>
 type Clients = Pick<Profile, 'certificates' | 'consumers'>;
 
 /** Consumers that `--install` copies to, then clients whose files are copied by hand. */
-const listExports = ({ certificates, consumers }: Clients, called: string): string[] => [
+const listExports = ({ certificates, consumers }: Clients, profileArg: string): string[] => [
   ...consumers.flatMap((each) =>
     typeof each === 'object' && each.kind !== 'etcdctl' && each.hosts.length > 0
-      ? `etcd-wizard handoff ${each.kind} ${called} --install`
+      ? `etcd-wizard handoff ${each.kind} ${profileArg} --install`
       : [],
   ),
   ...certificates.clients.map(
     ({ commonName }) =>
-      `etcd-wizard certs export ${called} --client ${quote(commonName)} --out ${quote(`./${commonName}`)} --force`,
+      `etcd-wizard certs export ${profileArg} --client ${quote(commonName)} --out ${quote(`./${commonName}`)} --force`,
   ),
 ];
 
-/** What clients in other hands need before the phase after this one, with the commands that write it. */
-const listClientNeeds = (profile: Clients, phase: Phase, called: string): string[] =>
+/** What external clients need before the next phase, with the commands that export it. */
+const listClientNeeds = (profile: Clients, phase: Phase, profileArg: string): string[] =>
   phase === 'removal'
     ? []
     : [
         phase === 'trust'
           ? t`Before phase 2 every client in other hands needs the new ca.pem, which has both CAs, and a restart if it reads that file only then (as Kubernetes’ API server does):`
           : t`Before phase 3 every client in other hands needs its new certificate:`,
-        ...listExports(profile, called),
+        ...listExports(profile, profileArg),
       ];
 
 const UNFINISHED = t`This phase is not complete.`;
@@ -80,30 +80,34 @@ const UNFINISHED = t`This phase is not complete.`;
 const formatChange = ({ phase, since }: Pick<Rotation, 'phase' | 'since'>): string =>
   t`The CA is being replaced: ${formatPhase(phase)}, since ${new Date(since).toISOString().slice(0, 10)}.`;
 
-/** What was reached and what waits. @returns lines; commands have their own */
-function listOpenSteps(profile: Clients, { phase, verified }: Pick<Rotation, 'phase' | 'verified'>, called: string) {
-  const rotate = `etcd-wizard certs rotate-ca ${called}`;
+/** The remaining steps of the rotation. @returns lines; commands have their own */
+function listOpenSteps(
+  profile: Clients,
+  { phase, verified }: Pick<Rotation, 'phase' | 'verified'>,
+  profileArg: string,
+) {
+  const rotate = `etcd-wizard certs rotate-ca ${profileArg}`;
   if (!verified) return [t`To complete it:`, rotate];
-  return [...listClientNeeds(profile, phase, called), t`Then the next phase:`, rotate];
+  return [...listClientNeeds(profile, phase, profileArg), t`Then the next phase:`, rotate];
 }
 
 /** @returns lines, with commands indented by two blanks */
 export const describeRotation = (
   profile: Clients,
   rotation: Pick<Rotation, 'phase' | 'since' | 'verified'>,
-  called: string,
+  profileArg: string,
 ): string[] => [
   `${formatChange(rotation)} ${rotation.verified ? TEXTS[rotation.phase].done : UNFINISHED}`,
-  ...indentCommands(listOpenSteps(profile, rotation, called)),
+  ...indentCommands(listOpenSteps(profile, rotation, profileArg)),
 ];
 
 /** After a phase has passed its verification. @returns lines, with commands indented by two blanks */
-export const describeDone = (profile: Clients, phase: Phase, called: string): string[] =>
+export const describeDone = (profile: Clients, phase: Phase, profileArg: string): string[] =>
   phase === 'removal'
     ? [t`The CA has been replaced. ${TEXTS.removal.done}`]
     : [
         t`The change of the CA, ${formatPhase(phase)}, is done. ${TEXTS[phase].done}`,
-        ...indentCommands(listOpenSteps(profile, { phase, verified: true }, called)),
+        ...indentCommands(listOpenSteps(profile, { phase, verified: true }, profileArg)),
       ];
 
 const indentCommands = (lines: readonly string[]): string[] =>
@@ -118,7 +122,7 @@ export const checkRotation: Check = (cluster) => {
     ? []
     : hosts.filter(
         (view) =>
-          !learnsTrustOnly(cluster, view) &&
+          !isTrustUpdateOnly(cluster, view) &&
           checkHostCertificates(cluster, view).some(
             (each) =>
               isDue(each) ||

@@ -1,19 +1,19 @@
 /** Renders a host's text files: the member's configuration and the files of its service manager. */
 import { buildEnvironment, buildMemberSettings } from '../runtimes/settings.ts';
-import type { HostText } from '../runtimes/types.ts';
+import type { RenderedFile } from '../runtimes/types.ts';
 import { getAllowedNames } from './allowed-names.ts';
 import { isCompactionLeftOut } from './compaction.ts';
 import { getRevocations } from './revocation.ts';
 import type { ClusterView, HostView } from './view.ts';
 
-export interface HostTexts {
+export interface MemberFiles {
   /** The member's configuration first. */
-  files: HostText[];
+  files: RenderedFile[];
   /** The configuration as etcd's variables. */
   variables: Record<string, string>;
 }
 
-export function renderHostTexts(cluster: ClusterView, view: HostView): HostTexts {
+export function renderMemberFiles(cluster: ClusterView, view: HostView): MemberFiles {
   const { host, layout, runtime, goArch, version = '0.0.0' } = view;
   const { profile } = cluster.input;
   const allowedNames = getAllowedNames(cluster, view);

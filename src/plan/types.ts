@@ -23,7 +23,7 @@ export interface Plan {
   renewal?: true;
   /** The cluster is taken down. */
   removal?: true;
-  /** Members have old or new addresses meanwhile, so they are asked at the loopback address of their hosts. */
+  /** Members' addresses are changing, so each member is reached on the loopback address of its host. */
   scattered?: true;
   /** Set while signed certificates are missing. Steps that need them are planned when they are there. */
   waiting?: Waiting;
@@ -76,7 +76,7 @@ export type Action = ActionBase &
         kind: 'install-package';
         packages: string[];
         manager?: 'apk' | 'dnf';
-        /** They are installed, and damaged. */
+        /** The packages are installed but damaged. */
         reinstalls?: true;
       }
     /** Installs the programs that the host's timers need. */
@@ -100,7 +100,7 @@ export type Action = ActionBase &
         /** What the host dials its peers from. */
         source: string;
         peers: { before: string; now: string }[];
-        /** The member is stopped first: without its address it would not end in order. */
+        /** The member is stopped first, since it cannot shut down cleanly without its address. */
         stops?: true;
       }
     /** Announces a new member without a vote. */

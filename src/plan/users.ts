@@ -117,7 +117,7 @@ export const checkClientAccess: Check = (cluster) => {
   const { clients } = profile.certificates;
   const patroni = clients.find(({ commonName }) => commonName === 'patroni');
   const usesPatroni = patroni !== undefined || listConsumerKinds(profile).includes('patroni');
-  // The running Patroni has the certificate of before, and no login.
+  // The running Patroni still has its old certificate and no login.
   const isNamed =
     change.switches === 'on' &&
     checkClientCertificates(cluster).some(

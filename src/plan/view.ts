@@ -28,7 +28,7 @@ export interface HostView extends RuntimeHost, Program {
   member: Member;
   runtime: Runtime;
   goArch: string;
-  /** Set while an adopted member still runs as it was built. */
+  /** Set while an adopted member still runs with its original configuration. */
   former?: AdoptedMember;
   /** The member belongs to a Kubernetes control plane: kubeadm writes its manifest, and only its certificates are renewed here. */
   isControlPlane: boolean;
@@ -36,16 +36,16 @@ export interface HostView extends RuntimeHost, Program {
   configuredCluster?: string;
   /** The host has this cluster's configuration, or a certificate of its CA. */
   isOurs: boolean;
-  /** Nothing but certificates of a former CA is there: the host left before it was replaced. */
+  /** The host has only certificates of a former CA: it left the cluster before the CA was replaced. */
   hasFormerFiles: boolean;
   /** Every other etcd on the host. */
   foreign: EtcdProcess[];
   /** Etcd's version in the present manifest of a static pod. */
   podVersion?: string;
   takeOver: boolean;
-  /** It becomes a member by this change, and has no data of its own yet: what is there belongs to a former member. */
+  /** The host joins the cluster in this run. Any data on it belongs to a former member. */
   newcomer: boolean;
-  /** The newcomer's host had a member of this cluster before; its service may still start that one. */
+  /** The joining host had a member of this cluster before, which its service may still start. */
   returns: boolean;
   /** The service of that member if it is not the cluster's own. */
   formerService?: string;
@@ -125,7 +125,7 @@ function withoutMember({ leader, ...cluster }: ObservedCluster, { id, name }: Et
 const getTrustedCaPem = ({ state, authority }: PlanInput, anchor: Anchor): string | undefined =>
   state.ca[anchor]?.certificatePem ?? authority?.anchors[anchor];
 
-/** All that members trust at that port. */
+/** The CAs that members trust on a port. */
 export const getTrustedCas = ({ input }: Pick<ClusterView, 'input'>, port: Anchor): CertificateInfo[] =>
   inspectChain(input, getTrustedCaPem(input, input.profile.ca.peers === 'same' ? 'client' : port) ?? '');
 
@@ -150,7 +150,7 @@ export const hasFormerCa = (
   return formerCas.some(({ fingerprint }) => fingerprint === present?.fingerprint);
 };
 
-/** Of several CAs the order does not matter: members need no restart when another one of them signs. */
+/** The order of CAs in a trust file is irrelevant: members need no restart when another of them starts signing. */
 const sortLines = (pem: string): string => pem.trimEnd().split('\n').sort().join('\n');
 
 function buildHostView(
@@ -175,7 +175,7 @@ function buildHostView(
   const hasLog = facts.dataDirs[layout.walDir ?? layout.dataDir]?.hasWal === true;
   const newcomer = isNewcomer(input, member) || isReplaced(input, text, hasLog);
   const before = author === undefined ? input.state.adopted?.[host.name] : undefined;
-  // Under its old name at its old address it is the adopted member’s host.
+  // The same name and peer URL identify the host of an adopted member.
   const wasThere = before?.settings['initial-advertise-peer-urls']?.split(',').includes(member.peerUrl) === true;
   const isSignedBy = (known: readonly CertificateInfo[]) =>
     author === undefined &&
@@ -225,12 +225,12 @@ const listDisks = ({ mounts }: HostFacts, layout: Layout): string[] =>
     isPlainPath,
   );
 
-/** By its process, else by its service's state if the process could not be identified. */
+/** Falls back to the service's state if the process could not be identified. */
 export const isRunning = (view: HostView): boolean =>
   view.process !== undefined ||
   (view.isOurs && view.foreign.length === 0 && view.runtime.isActiveOnlyWithEtcd && view.service?.active === 'active');
 
-/** By the members' own answers, else by the data on the hosts. */
+/** Decided by the members' answers, else by the data on the hosts. */
 function getClusterState({ observed, state, allowed }: PlanInput, hosts: readonly HostView[]): Plan['state'] {
   if (isServing({ observed })) return 'running';
   if (allowed.newToken) return 'stopped';

@@ -193,3 +193,5 @@ export const formatField = (path: readonly (string | number)[]): string =>
 
 /** Reports that a field does not have the expected value. */
 export type ReportProblem = (path: (string | number)[], value: unknown, expected: string) => void;
+
+export type RuntimeName = Exclude<Profile['runtime'], 'auto'>;

@@ -1,8 +1,8 @@
 /** The runtimes: what starts etcd on a host. CONTRIBUTING.md describes how to add one. */
 import type { InitSystem } from '../base/facts.ts';
-import type { Profile } from '../profile/schema.ts';
+import type { Profile, RuntimeName } from '../profile/schema.ts';
 import { EMBEDDED } from './embedded.ts';
-import { type Layout, type RuntimeName, selectRuntimeName } from './layout.ts';
+import { type Layout, selectRuntimeName } from './layout.ts';
 import { OPENRC } from './openrc/index.ts';
 import { STATIC_POD } from './static-pod/index.ts';
 import { SYSTEMD } from './systemd/index.ts';

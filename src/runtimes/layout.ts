@@ -4,7 +4,7 @@ import type { InitSystem } from '../base/facts.ts';
 import { INIT_NAMES, isInitName } from '../base/facts.ts';
 import type { Anchor, LeafRole, LeafSpec } from '../pki/types.ts';
 import { usesKubeadmLayout, usesStaticPods } from '../profile/kubeadm.ts';
-import type { Profile, ProfileHost } from '../profile/schema.ts';
+import type { Profile, ProfileHost, RuntimeName } from '../profile/schema.ts';
 
 /** The embedded cluster of `try`: every member's files live in `ROOT/MEMBER/`. */
 export interface Embedded {
@@ -33,8 +33,6 @@ export interface PairPaths {
 
 /** Names one of a host's certificates: the last part of its leaf id. `apiserver`: kubeadm's apiserver-etcd-client. */
 export type Slot = LeafRole | 'apiserver';
-
-export type RuntimeName = Exclude<Profile['runtime'], 'auto'>;
 
 export interface Layout {
   /** What runs the member: its own systemd unit or OpenRC service, the kubelet, or the wizard's process. */
@@ -66,8 +64,8 @@ export interface Layout {
   /** Trusted CAs of the client and the peer port; one file for both if they share a CA. */
   trust: Record<Anchor, string>;
   /**
-   * The list of revoked certificates, if there are any. Beside the configuration where pods need not find it: others may switch the folder
-   * of certificates, too, and etcd refuses everybody while the list is missing.
+   * The list of revoked certificates, if there are any. Beside the configuration where pods need not find it: other tools may switch the folder
+   * of certificates, too, and etcd refuses all clients while the list is missing.
    */
   revocations: string;
   /** Certificates and trust files. */
@@ -134,7 +132,7 @@ const dataPaths = ({ etcd: { dataDir, walDir } }: Profile): Pick<Layout, 'dataDi
   ...(walDir !== undefined && { walDir }),
 });
 
-/** The folders of a member's data, which belong together: one without the other is worthless. */
+/** The data directory and a separate WAL directory. Neither is usable without the other. */
 export const listDataFolders = ({ dataDir, walDir }: Pick<Layout, 'dataDir' | 'walDir'>): string[] =>
   walDir === undefined || walDir.startsWith(`${dataDir}/`) ? [dataDir] : [dataDir, walDir];
 
@@ -145,11 +143,11 @@ export const listDataFolders = ({ dataDir, walDir }: Pick<Layout, 'dataDir' | 'w
 export const listWritablePaths = (layout: Pick<Layout, 'dataDir' | 'walDir'>): string[] =>
   listDataFolders(layout).map((path) => (path === layout.walDir ? posix.dirname(path) : path));
 
-/** Where the data of a snapshot are made, in the file system of the present ones. */
+/** Where a snapshot is restored before it replaces the data directory; on the same file system. */
 export const getRestoreFolder = ({ dataDir }: Pick<Layout, 'dataDir'>): string =>
   posix.join(posix.dirname(dataDir), `.${posix.basename(dataDir)}.restore`);
 
-/** Has the token of the restore once its data is complete. */
+/** The file that holds the restore's token once its data is complete. */
 export const getRestoredMark = (layout: Pick<Layout, 'dataDir'>): string =>
   posix.join(getRestoreFolder(layout), 'ready');
 

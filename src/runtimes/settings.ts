@@ -117,7 +117,7 @@ function getLoggerSettings(profile: Profile, version: string): Setting[] {
 }
 
 /**
- * etcd keeps every former value until somebody compacts, and few clients do. An hour of history is enough for watches that reconnect.
+ * etcd keeps every old revision until a client compacts, and few clients do. An hour of history is enough for watches that reconnect.
  * Kubernetes' API server compacts what is older than five minutes: then etcd finds nothing to do. Members of its control plane stay as
  * kubeadm writes them.
  * @returns none if the profile has settings of its own
@@ -139,7 +139,7 @@ export const withoutDefaultCompaction = (settings: Record<string, string>): Reco
     ? Object.fromEntries(Object.entries(settings).filter(([flag]) => !flag.startsWith('auto-compaction-')))
     : settings;
 
-/** What etcd needs in its environment beside its settings. */
+/** Environment variables that etcd needs besides its settings. */
 export function buildEnvironment(goArch: string, version: string): EnvironmentVariable[] {
   const value = getUnsupportedArch(goArch, version);
   if (value === undefined) return [];

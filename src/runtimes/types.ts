@@ -27,7 +27,7 @@ export interface Runtime {
   /** Preflight checks of the hosts that use it. Each runs at its place among the general checks. */
   checks: Partial<Record<'layout' | 'installation' | 'settings', RuntimeCheck>>;
   /** The member's configuration first, then the files of its service. */
-  renderFiles(member: MemberConfiguration, host: RuntimeHost): HostText[];
+  renderFiles(member: MemberConfiguration, host: RuntimeHost): RenderedFile[];
   /** Reads the first file of `renderFiles`. @returns undefined if it is invalid */
   readConfiguration(text: string): { variables: Record<string, string>; image?: string } | undefined;
   /** The settings of a running etcd as variables; empty if the process does not show them. */
@@ -85,7 +85,7 @@ export interface MemberConfiguration {
   hasRevocations: boolean;
 }
 
-export interface HostText {
+export interface RenderedFile {
   path: string;
   text: string;
   owned: Ownership;
@@ -111,7 +111,7 @@ export interface FileWrite {
 export interface MemberChanges {
   /** Names the settings that differ from the wanted ones; absent if none do. */
   changedSettings?: string;
-  wanted: readonly HostText[];
+  wanted: readonly RenderedFile[];
   written: readonly WrittenFile[];
 }
 

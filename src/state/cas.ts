@@ -5,6 +5,7 @@
 
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { formatStamp } from '../base/format.ts';
 import { isObject } from '../base/objects.ts';
 import type { Anchor } from '../pki/types.ts';
 import type { KnownCa, Rotation } from '../plan/controller-state.ts';
@@ -167,8 +168,7 @@ export class CaFiles {
 
 /** Old CAs and their keys are kept there, a folder for each change. */
 const FORMER = 'former-ca';
-const getFormerFolder = ({ since }: Pick<Rotation, 'since'>): string =>
-  join(FORMER, new Date(since).toISOString().replace(/[-:]|\.\d+/g, ''));
+const getFormerFolder = ({ since }: Pick<Rotation, 'since'>): string => join(FORMER, formatStamp(since));
 
 async function moveIfExists(from: string, to: string): Promise<void> {
   if ((await readIfExists(from)) !== undefined) await rename(from, to);

@@ -9,7 +9,7 @@ import { createQueue } from '../base/parallel.ts';
 import { hideInValue } from '../base/secrets/hide.ts';
 import { unique } from '../base/unique.ts';
 import type { Anchor, TlsCredentials } from '../pki/types.ts';
-import { mayServePlain } from '../plan/adopted.ts';
+import { canServeWithoutTls } from '../plan/adopted.ts';
 import type { ControllerState, Resolved, RevokedCertificate } from '../plan/controller-state.ts';
 import { listClientsByRights } from '../profile/client-access.ts';
 import type { Profile } from '../profile/schema.ts';
@@ -294,7 +294,7 @@ export async function readMemberAccess(
   state: ClusterState,
 ): Promise<{ credentials: TlsCredentials; plain: boolean } | undefined> {
   // Damaged records prevent planning, but must not prevent querying the members.
-  const plain = await state.read().then(mayServePlain, () => false);
+  const plain = await state.read().then(canServeWithoutTls, () => false);
   const credentials = (await readClientCredentials(profile, state)) ?? (plain ? { caPem: '' } : undefined);
   return credentials && { credentials, plain };
 }

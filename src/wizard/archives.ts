@@ -5,10 +5,11 @@ import { formatList } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { getGoArch, isReleasedArch } from '../etcd/arch.ts';
 import { parseReleaseName } from '../etcd/release.ts';
+import { usesStaticPods } from '../profile/kubeadm.ts';
 import { listReleaseArchives, RELEASED_ARCHES } from '../profile/releases.ts';
 import { validateLine, validatePath } from './file-paths.ts';
 import { abbreviate } from './hosts.ts';
-import { isStaticPod, normalizeVersion, validateEtcdVersion } from './static-pod.ts';
+import { normalizeVersion, validateEtcdVersion } from './static-pod.ts';
 import type { Answers, ArchiveAnswer, Hint } from './types.ts';
 
 const EXAMPLE = '~/etcd-v3.5.33-linux-arm64.tar.gz';
@@ -135,7 +136,7 @@ export function describeNeededArchives(answers: Answers): string {
 /** Warns about hosts whose architecture has no archive: the plan would stop there. */
 export function listArchiveHints(answers: Answers): Hint[] {
   const { install, archives = [] } = answers;
-  if (install !== 'archive' || isStaticPod(answers)) return [];
+  if (install !== 'archive' || usesStaticPods(answers)) return [];
   return groupHostsByArch(answers)
     .filter(({ arch }) => !archives.some((each) => each.arch === arch))
     .map(({ arch, hosts }) => ({

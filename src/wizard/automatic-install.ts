@@ -4,7 +4,7 @@ import { isReleasedArch } from '../etcd/arch.ts';
 import { describeRating } from '../etcd/known-faults.ts';
 import { NEW_CLUSTER_RELEASE, rateForNewCluster } from '../etcd/new-cluster-release.ts';
 import { compareMembers } from '../etcd/versions.ts';
-import { isStaticPod } from './static-pod.ts';
+import { usesStaticPods } from '../profile/kubeadm.ts';
 import type { Answers, DownloadCheck, Hint } from './types.ts';
 
 /** Two or three sentences that say why the hosts' packages are not the first choice; undefined if they are, or nothing is known. */
@@ -28,14 +28,14 @@ export const getOfferedRelease = ({ newestRelease = NEW_CLUSTER_RELEASE }: Answe
 /** @returns the release to install instead of the package; undefined if the package is fine, or cannot be avoided */
 export function findBetterRelease(answers: Answers): string | undefined {
   const { install = 'auto', downloadProblem = '' } = answers;
-  const isOpen = install === 'auto' && !isStaticPod(answers) && downloadProblem === '';
+  const isOpen = install === 'auto' && !usesStaticPods(answers) && downloadProblem === '';
   return isOpen && findObjection(answers) !== undefined ? getOfferedRelease(answers) : undefined;
 }
 
 /** The release to check before it is offered: whether it can be downloaded, and whether it has a newer patch. */
 export function findUncheckedDownload(answers: Answers): string | undefined {
   if (answers.downloadProblem !== undefined) return undefined;
-  const isToBeNamed = answers.install === 'archive' && answers.archives === undefined && !isStaticPod(answers);
+  const isToBeNamed = answers.install === 'archive' && answers.archives === undefined && !usesStaticPods(answers);
   return isToBeNamed ? NEW_CLUSTER_RELEASE : findBetterRelease(answers);
 }
 
@@ -68,6 +68,6 @@ export function summarizeAutomaticInstall({ install: _chosen, ...answers }: Answ
 /** Why the answer "automatic" means what the review says. */
 export function listInstallHints(answers: Answers): Hint[] {
   const { install = 'auto', downloadProblem = '' } = answers;
-  if (install !== 'auto' || isStaticPod(answers) || findObjection(answers) === undefined) return [];
+  if (install !== 'auto' || usesStaticPods(answers) || findObjection(answers) === undefined) return [];
   return [{ severity: downloadProblem === '' ? 'note' : 'warn', text: describeAutomaticInstall(answers) }];
 }

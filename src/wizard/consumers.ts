@@ -1,14 +1,14 @@
 /** Programs that will use the cluster, and the client certificates they need. */
 import { t } from '../base/language.ts';
 import { OWN_CLIENT } from '../profile/handoffs.ts';
-import { isStaticPod } from './static-pod.ts';
-import type { Answers, Choice, Consumer } from './types.ts';
+import { type Answers, type Choice, type Consumer } from './types.ts';
+import { usesStaticPods } from '../profile/kubeadm.ts';
 
 export const CONSUMERS: readonly Consumer[] = ['etcdctl', 'kubeadm', 'k3s', 'prometheus', 'patroni'];
 
 /** Static pods nearly always mean kubeadm. */
 export const listDefaultConsumers = (answers: Answers): Consumer[] =>
-  isStaticPod(answers) ? ['etcdctl', 'kubeadm'] : ['etcdctl'];
+  usesStaticPods(answers) ? ['etcdctl', 'kubeadm'] : ['etcdctl'];
 
 export const listConsumerChoices = ({ topology }: Answers): Choice[] => [
   { value: 'etcdctl', label: 'etcdctl', detail: t`You, on the command line.`, isRequired: true },

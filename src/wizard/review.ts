@@ -3,13 +3,13 @@ import { t } from '../base/language.ts';
 import { flatten } from '../base/nested.ts';
 import { getQuorum } from '../etcd/members.ts';
 import { compareVersions, KUBEADM_MINIMUM } from '../etcd/versions.ts';
+import { usesStaticPods } from '../profile/kubeadm.ts';
 import { findArchiveVersion, listArchiveHints } from './archives.ts';
 import { findBetterRelease, listInstallHints } from './automatic-install.ts';
 import { canIssueIntermediate, hasCaKey } from './ca-capabilities.ts';
 import { findConsumersWithoutClient, listConsumers } from './consumers.ts';
 import { findChosenCa } from './found-ca.ts';
 import { listSanHints } from './sans.ts';
-import { isStaticPod } from './static-pod.ts';
 import type { Answers, Hint } from './types.ts';
 import { isPlainHttp } from './vault-fields.ts';
 import { describeEvenCount, findCriticalZones } from './zones.ts';
@@ -58,21 +58,21 @@ function listVersionHints(answers: Answers): Hint[] {
   const { install = 'auto', archives = [], etcdVersion } = answers;
   const { latest } = KUBEADM_MINIMUM;
   const release = findBetterRelease(answers);
-  const isNamed = isStaticPod(answers) || install === 'archive' || release !== undefined;
+  const isNamed = usesStaticPods(answers) || install === 'archive' || release !== undefined;
   if (!isNamed)
     return [
       note(
         t`kubeadm requires etcd ${latest} or later; packages are often older. The plan checks the version. An official release fixes it.`,
       ),
     ];
-  const version = isStaticPod(answers) ? etcdVersion : (release ?? findArchiveVersion(archives));
+  const version = usesStaticPods(answers) ? etcdVersion : (release ?? findArchiveVersion(archives));
   return version !== undefined && compareVersions(version, latest) < 0
     ? [warn(t`etcd ${version} is too old for current kubeadm versions, which require ${latest} or later.`)]
     : [];
 }
 
 function listKubeletHints(answers: Answers): Hint[] {
-  if (!isStaticPod(answers)) return [];
+  if (!usesStaticPods(answers)) return [];
   const { caSource = 'self-signed', caUse } = answers;
   const ownCa = caSource === 'self-signed' || (caSource === 'existing' && caUse === 'intermediate');
   return [

@@ -2,9 +2,9 @@
 
 import { cleanLine } from '../base/clean.ts';
 import { t } from '../base/language.ts';
+import { usesStaticPods } from '../profile/kubeadm.ts';
 import { isDnsName } from '../profile/names.ts';
 import { getSharedUse } from './ca-capabilities.ts';
-import { isStaticPod } from './static-pod.ts';
 import type { Answers, Hint, HostAnswer } from './types.ts';
 
 /** Adding `add` to the certificates resolves it. */
@@ -24,7 +24,7 @@ export const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 /** Must match what is issued later. */
 export function listSanRows(answers: Answers) {
   const { allowedClient, allowedPeer } = answers;
-  const kubeadm = isStaticPod(answers);
+  const kubeadm = usesStaticPods(answers);
   const named = getSharedUse(answers) === 'named';
   const allowed = (name: string | undefined) => (named && name !== undefined ? [name] : []);
   return (answers.hosts ?? []).map((host) => {

@@ -1,11 +1,6 @@
 import { t } from '../base/language.ts';
 import { STATIC_POD_VERSION } from '../etcd/release-table.ts';
 import { abbreviate } from './hosts.ts';
-import type { Answers } from './types.ts';
-
-/** Chosen explicitly, or implied by the stacked topology. */
-export const isStaticPod = ({ topology, runtime }: Pick<Answers, 'topology' | 'runtime'>): boolean =>
-  topology === 'stacked' || runtime === 'static-pod';
 
 /** Removes a leading `v` and the build number of the image's tag. */
 export const normalizeVersion = (text: string): string =>

@@ -1,7 +1,7 @@
 /** Hosts that are read in the second in which something on them starts or stops. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
-import { type Reading, readUntilSettled } from '../../src/engine/planner.ts';
+import { type Reading, readUntilStable } from '../../src/engine/planner.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { factsOf, healthyWorld, newWorld, on, packageDefault, stopsOf, type World } from '../plan/fixtures.ts';
 
@@ -18,7 +18,7 @@ async function settle(...worlds: World[]): Promise<{ reading: Reading; readings:
     readings += 1;
     return { input, plan: planCluster(input) };
   };
-  const settled = readUntilSettled(read, signal);
+  const settled = readUntilStable(read, signal);
   await vi.runAllTimersAsync();
   return { reading: await settled, readings };
 }
@@ -78,7 +78,7 @@ const PASSING: [string, string, Change][] = [
   ],
 ];
 
-describe('readUntilSettled', () => {
+describe('readUntilStable', () => {
   beforeEach(() => {
     vi.useFakeTimers();
   });
@@ -150,7 +150,7 @@ describe('readUntilSettled', () => {
   it('ends at once when interrupted', async () => {
     const interrupt = new AbortController();
     const { input } = changed(healthyWorld(), on('pi1', loseData));
-    const settled = readUntilSettled(async () => ({ input, plan: planCluster(input) }), interrupt.signal);
+    const settled = readUntilStable(async () => ({ input, plan: planCluster(input) }), interrupt.signal);
     const rejected = expect(settled).rejects.toMatchObject({ code: 'interrupted' });
     await vi.advanceTimersByTimeAsync(1);
     interrupt.abort();
@@ -177,7 +177,7 @@ describe('a second reading', () => {
       const plan = { findings: [], actions: [], ...(plans[readings++] ?? plans.at(-1)) };
       return { input: { takeOver: ['pi1'], facts: [] }, plan } as unknown as Reading;
     };
-    await Promise.all([readUntilSettled(read, signal), vi.runAllTimersAsync()]);
+    await Promise.all([readUntilStable(read, signal), vi.runAllTimersAsync()]);
     expect(readings).toBe(expected);
   });
 });

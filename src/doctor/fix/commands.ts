@@ -4,6 +4,7 @@
  */
 
 import { cleanLine } from '../../base/clean.ts';
+import { isInitName } from '../../base/facts.ts';
 import { quote } from '../../base/quote.ts';
 import { unique } from '../../base/unique.ts';
 import { findListed, formatMemberId } from '../../etcd/members.ts';
@@ -244,7 +245,7 @@ function toWindows(command: string): string {
 /** Adapts a command to the service manager. Returns '' if it does not apply. */
 function ofManager(command: string, manager: Manager | undefined, said: string): string {
   const { kind, name = '' } = manager ?? {};
-  if (kind === 'systemd' || kind === 'openrc') return command;
+  if (isInitName(kind)) return command;
   if (kind === 'pod') return /^(?:kubectl|helm|etcdctl) /.test(command) ? command : '';
   if (kind === 'talos') return toTalos(command);
   if (kind === 'windows') return toWindows(command);

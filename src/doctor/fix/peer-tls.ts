@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { cleanLine } from '../../base/clean.ts';
+import { isInitName } from '../../base/facts.ts';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import type { EffectiveSetting } from '../../etcd/effective-settings.ts';
@@ -132,7 +133,7 @@ const valueIn = (member: MemberEvidence | undefined, flag: string): string | und
 
 /** A container is made again with its new settings, and the kubelet restarts a pod whose manifest has changed. */
 function restartOf(member: MemberEvidence | undefined): string[] {
-  if (member?.manager?.kind !== 'systemd' && member?.manager?.kind !== 'openrc') return [];
+  if (member === undefined || !isInitName(member.manager?.kind)) return [];
   const { reload, restart } = describeService(member);
   return [reload, restart].filter((command) => command !== '');
 }

@@ -2,7 +2,7 @@
 
 import { uniqueBy } from '../../base/unique.ts';
 import { type EtcdInstance, type FileLocation, getSetting, isConflicting } from '../../hosts/discovery/instances.ts';
-import type { Discovery } from '../../hosts/discovery/types.ts';
+import type { Discovery, EtcdService } from '../../hosts/discovery/types.ts';
 import type { FileRole } from '../evidence.ts';
 
 export const FILE_FLAGS: readonly [role: FileRole, flag: string, secret?: true][] = [
@@ -125,25 +125,20 @@ export function listOwnLogs({ process, manager, effective }: EtcdInstance): Host
     ...outputs.filter((path) => path.startsWith('/')),
   ];
   return [
-    ...listJournalQuestions(manager),
+    ...(manager ? MANAGER_LOGS[manager.kind](manager) : []),
     ...[...new Set(files)].filter(Boolean).map((path): HostQuestion => ['log', path]),
   ];
 }
 
-function listJournalQuestions(manager: EtcdInstance['manager']): HostQuestion[] {
-  switch (manager?.kind) {
-    case 'systemd':
-      return [['journal', `${manager.name}.service`, manager.invocation ?? '']];
-    case 'k3s':
-      return [['journal', 'k3s.service', 'words:etcd|tls|x509|:2379|:2380']];
-    case 'static-pod':
-      return [['log', `/var/log/pods/*_${manager.name}-*/*/*.log`]];
-    case 'container':
-      return [
-        ['container', manager.tool ?? '', manager.name, ...(manager.owner === undefined ? [] : [manager.owner])],
-        ...(manager.unit === undefined ? [] : [['journal', `${manager.unit}.service`, ''] as const]),
-      ];
-    default:
-      return [];
-  }
-}
+/** Where each kind of manager collects the output of its etcd. */
+const MANAGER_LOGS: Record<EtcdService['kind'], (manager: EtcdService) => HostQuestion[]> = {
+  systemd: ({ name, invocation = '' }) => [['journal', `${name}.service`, invocation]],
+  // Its log files are among the settings of the service.
+  openrc: () => [],
+  k3s: () => [['journal', 'k3s.service', 'words:etcd|tls|x509|:2379|:2380']],
+  'static-pod': ({ name }) => [['log', `/var/log/pods/*_${name}-*/*/*.log`]],
+  container: ({ tool = '', name, owner, unit }) => [
+    ['container', tool, name, ...(owner === undefined ? [] : [owner])],
+    ...(unit === undefined ? [] : [['journal', `${unit}.service`, ''] as const]),
+  ],
+};

@@ -1,10 +1,11 @@
 /** Members that a printed member list has, beside those whose settings a text shows. */
 
 import { findListed } from '../../etcd/members.ts';
-import type { DialEvidence, Evidence, Manager, MemberEvidence } from '../evidence.ts';
+import { type DialEvidence, type Evidence, type Manager, type MemberEvidence } from '../evidence.ts';
 import { parseUrl } from '../queries.ts';
 import { isSameUrl, listFacts } from './later.ts';
-import type { Printed } from './types.ts';
+import { type Printed } from './types.ts';
+import { INIT_NAMES } from '../../base/facts.ts';
 
 export function addListedMembers(shown: readonly MemberEvidence[], printed: readonly Printed[]): MemberEvidence[] {
   // Several lists may be of several clusters; a later one may be that of the same cluster after a change.
@@ -56,7 +57,7 @@ export function listFailedEndpoints({ members, printed = [] }: Pick<Evidence, 'm
 }
 
 /** A container has addresses of its own. */
-const ON_HOST: readonly Manager['kind'][] = ['systemd', 'openrc', 'command'];
+const ON_HOST: readonly Manager['kind'][] = [...INIT_NAMES, 'command'];
 
 /** With several members or hosts it is not known whose they are, unless the prompt names the member. */
 export function addAddresses(members: readonly MemberEvidence[], printed: readonly Printed[]): MemberEvidence[] {

@@ -21,7 +21,7 @@ type FilesAction = ActionOf<'files'>;
 /** etcd transfers its leadership and closes its database. The unit allows a minute for that. */
 const STOP_MS = 90_000;
 
-/** What a running member goes on with until it is restarted. Adopted ones have their trusted CAs in files of their own, written as text. */
+/** Content that a member reads only at its start. Adopted members keep their own trust files, which are written as text. */
 const isTrust = (content: Content): boolean =>
   content.kind === 'trust' ||
   content.kind === 'revocations' ||

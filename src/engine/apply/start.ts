@@ -146,7 +146,7 @@ export async function hasQuorum(context: ApplyContext): Promise<boolean> {
   return members.some(({ sample }) => sample.quorumRead);
 }
 
-/** Members that answer now. */
+/** Names of the members that answer now. */
 export async function listServingMembers(context: ApplyContext): Promise<string[]> {
   const { members } = await sampleCluster(await getHealthTarget(context));
   return members.filter(({ up }) => up).map(({ name }) => name);
@@ -204,10 +204,8 @@ async function addLogs(context: ApplyContext, error: WizardError): Promise<Wizar
   if (error.code === 'connect') return error;
   const logs = await readMemberLogs(context);
   const meaning = explainLogs(logs, context.profileArg);
-  return new WizardError(error.code, error.message, {
-    host: error.host,
-    step: error.step,
-    why: [error.why, ...meaning.map(({ sentence }) => sentence)].filter(Boolean).join(' '),
+  return error.extend({
+    why: meaning.map(({ sentence }) => sentence).join(' '),
     next: meaning.flatMap(({ next }) => next),
     evidence: logs.flatMap(({ host, lines }) =>
       lines
@@ -215,6 +213,5 @@ async function addLogs(context: ApplyContext, error: WizardError): Promise<Wizar
         .slice(-8)
         .map((line) => `${host}: ${line}`),
     ),
-    cause: error,
   });
 }

@@ -99,14 +99,7 @@ async function putBack(
       : []),
     ...[...withoutData].map(([host, folder]) => t`What was moved on ${host} is in ${folder}.`),
   ];
-  return new WizardError(error.code, error.message, {
-    host: error.host,
-    step: error.step,
-    why: [error.why, ...lines].filter(Boolean).join(' '),
-    next: [...error.next],
-    evidence: [...error.evidence],
-    cause: error,
-  });
+  return error.extend({ why: lines.join(' ') });
 }
 
 const undo = (context: ApplyContext, action: TakeOver, isEnabled: boolean): Promise<void> =>

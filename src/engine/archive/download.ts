@@ -20,8 +20,8 @@ export interface DownloadOptions {
 export const download = async (url: string, options: DownloadOptions): Promise<Buffer> =>
   (await receive(url, MAX_ARCHIVE_BYTES, options)).bytes;
 
-/** Whether an attacker on the route could change what comes from there. To this computer itself there is none. */
-export function isOpenToChanges(url: string): boolean {
+/** True for plain http, which an attacker on the route could tamper with, except on loopback. */
+export function isInsecureUrl(url: string): boolean {
   const { protocol, hostname } = new URL(url);
   return protocol === 'http:' && !/^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname);
 }
@@ -29,10 +29,10 @@ export function isOpenToChanges(url: string): boolean {
 /** Fetches a text such as SHA256SUMS. It is trusted, so it has to come over https. @throws like {@link download} */
 export async function fetchText(url: string, options: DownloadOptions): Promise<string> {
   const refuse = (why: string) => new WizardError('install', t`${url} could not be downloaded.`, { why });
-  if (isOpenToChanges(url))
+  if (isInsecureUrl(url))
     throw refuse(t`It is an address without https, where an attacker on the route could change it.`);
   const { bytes, end } = await receive(url, MAX_TEXT_BYTES, options);
-  if (isOpenToChanges(end))
+  if (isInsecureUrl(end))
     throw refuse(t`The server redirects to an address without https, where an attacker on the route could change it.`);
   return bytes.toString('utf8');
 }

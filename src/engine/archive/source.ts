@@ -17,7 +17,7 @@ import type { ReleasedArch } from '../../profile/releases.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { readIfExists, writeAtomic } from '../../state/files.ts';
 import { expandHome } from '../../state/paths.ts';
-import { download, fetchText, findChecksum, isOpenToChanges, MAX_ARCHIVE_BYTES, toMirror } from './download.ts';
+import { download, fetchText, findChecksum, isInsecureUrl, MAX_ARCHIVE_BYTES, toMirror } from './download.ts';
 import { readArchive } from './read.ts';
 
 type Entry = Profile['etcd']['archives'][number];
@@ -63,7 +63,7 @@ export function createArchiveSource(options: ArchiveSourceOptions): ArchiveSourc
         try {
           const url = entry.url && toMirror(entry.url, options.environment);
           const isSumKnown = entry.sha256 !== undefined || recorded[arch]?.source === getArchiveSource(entry);
-          if (url && isOpenToChanges(url) && !isSumKnown) {
+          if (url && isInsecureUrl(url) && !isSumKnown) {
             findings.push(refusePlainHttp(hosts, url));
             continue;
           }

@@ -15,13 +15,13 @@ import { planAction } from '../../plan/action.ts';
 import { getPresentVersion } from '../../plan/archive-actions.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
 import { planJobRemovals } from '../../plan/host-jobs.ts';
-import type { OperationPlan } from '../../plan/operation.ts';
+import { type OperationPlan } from '../../plan/operation.ts';
 import { listAdopted, noteKept, stopForAdopted } from '../../plan/preflight/adopted.ts';
-import { planFormerStop, planMoveAside } from '../../plan/retire.ts';
-import type { Action } from '../../plan/types.ts';
+import { planMoveAside, planMemberStop } from '../../plan/retire.ts';
+import { type Action } from '../../plan/types.ts';
 import { formatUpgradeCommand } from '../../plan/upgrade-command.ts';
-import type { ClusterView } from '../../plan/view.ts';
-import type { ProfileHost } from '../../profile/schema.ts';
+import { type ClusterView } from '../../plan/view.ts';
+import { type ProfileHost } from '../../profile/schema.ts';
 import { getRuntime } from '../../runtimes/index.ts';
 import { getLayout, listDataFolders } from '../../runtimes/layout.ts';
 
@@ -179,7 +179,7 @@ function planRetirement({ input }: ClusterView): Action[] {
   const serviceName = adopted?.service ?? layout.serviceName;
   const hasConfiguration = !adopted || getRuntime(layout).hasAgent;
   return [
-    ...planFormerStop(name, { ...layout, serviceName }, facts.init, t`stop its etcd for good`),
+    ...planMemberStop(name, { ...layout, serviceName }, facts.init, t`stop its etcd for good`),
     ...planJobRemovals(input, { name, facts }, t`It is no member any more.`),
     // The configuration last: by it the next run knows that the host was this cluster's.
     ...[...data, ...(hasConfiguration ? [layout.waitingFile ?? layout.confFile] : [])].flatMap((from) =>

@@ -17,7 +17,7 @@ import { getAsidePath } from '../../plan/foreign.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { isLostAtBoot, leadsTo } from '../../plan/preflight/names.ts';
 import { getClockCommands } from '../../plan/preflight/time-service.ts';
-import { renderHostTexts } from '../../plan/texts.ts';
+import { renderMemberFiles } from '../../plan/texts.ts';
 import type { Action } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 import { checkExtraArgs } from '../../profile/extra-args.ts';
@@ -165,7 +165,7 @@ function findOverridingDropIns(cluster: ClusterView, { effective }: Remediation,
   const given = effective[name];
   const dropIns = view.runtime.listOverrides(view);
   if (given === undefined || dropIns.length === 0) return [];
-  const { variables } = renderHostTexts(cluster, view);
+  const { variables } = renderMemberFiles(cluster, view);
   const values = new Map(given.map(({ flag, value, from }) => [toVariableName(flag), { value, from, flag }]));
   const wrong = [...values, ...Object.keys(variables).map((each) => [each, values.get(each)] as const)].filter(
     ([variable, found]) =>

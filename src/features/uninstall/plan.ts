@@ -9,7 +9,7 @@ import { planAction } from '../../plan/action.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
 import { planJobRemovals } from '../../plan/host-jobs.ts';
 import { checkPrivileges, checkReadAccess } from '../../plan/preflight/host.ts';
-import { planFormerStop, planMoveAside } from '../../plan/retire.ts';
+import { planMemberStop, planMoveAside } from '../../plan/retire.ts';
 import type { Action, Plan } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 import { findInit } from '../../runtimes/init.ts';
@@ -65,7 +65,7 @@ function planHost({ input }: ClusterView, view: HostView): Action[] {
   const data = listDataFolders(layout).filter((path) => facts.dataDirs[path]?.exists && !facts.dataDirs[path].empty);
   const title = t`stop its etcd for good`;
   const stopping = [
-    ...planFormerStop(name, { ...layout, serviceName }, facts.init, title, t`The cluster ends.`),
+    ...planMemberStop(name, { ...layout, serviceName }, facts.init, title, t`The cluster ends.`),
     ...data.flatMap((path) => planMoveAside(name, layout, path, stamp)),
   ];
   // What others wrote for an adopted member stays as it is.

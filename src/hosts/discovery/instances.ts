@@ -7,6 +7,14 @@ import { type EffectiveSettings, type LaunchInput, resolveSettings } from '../..
 import { getEtcdArguments, type LaunchConfig, type Mount, toHostPath } from '../../etcd/launch-config.ts';
 import type { Discovery, EtcdService } from './types.ts';
 
+const STARTS_CONTAINER: Record<EtcdService['kind'], boolean> = {
+  systemd: false,
+  openrc: false,
+  k3s: false,
+  'static-pod': true,
+  container: true,
+};
+
 /** An etcd instance of a host, running or not. */
 export interface EtcdInstance {
   process?: EtcdProcess;
@@ -50,7 +58,7 @@ export function chooseEtcd(found: Discovery, wanted: MemberTarget): { member?: E
 function isOtherMember(etcd: EtcdInstance, wanted: MemberTarget, alone: boolean): boolean {
   const { process, manager, effective } = etcd;
   const known = getSetting(etcd, 'listen-client-urls') !== '' && effective.configFile?.broken === undefined;
-  const contained = process?.container !== undefined || manager?.kind === 'container' || manager?.kind === 'static-pod';
+  const contained = process?.container !== undefined || (manager !== undefined && STARTS_CONTAINER[manager.kind]);
   if ((wanted.clientUrl ?? wanted.peerUrl) === undefined || contained) return false;
   if (isUnused(etcd)) return true;
   if (!known) return false;
@@ -167,7 +175,7 @@ function findManager({ pid, container, service, argv }: EtcdProcess, { managers 
     const pods = managers.filter(({ kind }) => kind === 'static-pod');
     return byId ?? pods.find(({ launch: { command } }) => hasSameArguments(command, argv)) ?? pods[0];
   }
-  return managers.find(({ kind, name }) => kind !== 'static-pod' && kind !== 'container' && name === service);
+  return managers.find(({ kind, name }) => !STARTS_CONTAINER[kind] && name === service);
 }
 
 function hasSameArguments(command: LaunchConfig['command'], argv: readonly string[]): boolean {

@@ -1,6 +1,7 @@
 /** Types of the etcd instances that the discovery script found on a host. */
 import type { EtcdProcess } from '../../base/facts.ts';
 import type { LaunchConfig } from '../../etcd/launch-config.ts';
+import type { RuntimeName } from '../../profile/schema.ts';
 import type { SettingsFile } from '../facts-system.ts';
 
 /** Limit, user or sandbox setting of a systemd unit or drop-in. Of variables only the name. */
@@ -13,7 +14,7 @@ export interface Directive {
 
 /** A service that starts etcd, or should. */
 export interface EtcdService {
-  kind: 'systemd' | 'openrc' | 'static-pod' | 'container' | 'k3s';
+  kind: RuntimeName | 'container' | 'k3s';
   /** "systemd: etcd.service" */
   label: string;
   name: string;

@@ -5,10 +5,10 @@ import { t } from '../../base/language.ts';
 import { isHttp } from '../../etcd/peer-tls.ts';
 import { toFlagOfVariable } from '../../etcd/setting.ts';
 import { canServeBoth } from '../../etcd/versions.ts';
-import { learnsTrustOnly, listNoticeableChanges } from '../adopted.ts';
+import { isTrustUpdateOnly, listNoticeableChanges } from '../adopted.ts';
 import { type Findings, note, stop, warn } from '../finding.ts';
-import { mayMovePeers } from '../peer-tls.ts';
-import { renderHostTexts } from '../texts.ts';
+import { canChangePeerUrls } from '../peer-tls.ts';
+import { renderMemberFiles } from '../texts.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 import { cannotMoveLearner } from './release.ts';
@@ -28,9 +28,9 @@ export const checkAdopted: Check = (cluster) => {
         `etcd-wizard doctor ${profileArg}`,
       ],
     });
-  // The operation itself says what becomes of them.
+  // The operation reports what happens to them.
   if (input.allowed.postpones || input.allowed.renews) return [];
-  if (former.some((view) => learnsTrustOnly(cluster, view))) {
+  if (former.some((view) => isTrustUpdateOnly(cluster, view))) {
     const renamed = former.filter(({ layout, former: before }) => before?.service !== layout.serviceName);
     return renamed.length > 0
       ? stop('adopted-service', renamed, {
@@ -42,7 +42,7 @@ export const checkAdopted: Check = (cluster) => {
   }
   const changes = new Set(
     former.flatMap((view) => {
-      const { variables } = renderHostTexts(cluster, view);
+      const { variables } = renderMemberFiles(cluster, view);
       const flags = Object.entries(variables).map(([name, value]) => [toFlagOfVariable(name), value]);
       return listNoticeableChanges(view.former?.settings ?? {}, Object.fromEntries(flags));
     }),
@@ -58,7 +58,7 @@ const isAdopted = ({ former }: HostView): boolean => former !== undefined;
 const isSilent = ({ state, hosts }: ClusterView): boolean =>
   state !== 'running' && hosts.some((view) => isAdopted(view) && view.process !== undefined);
 
-/** For what else a run does. Members that do not answer stop it anyway. */
+/** Empty if the cluster does not answer: `checkAdopted` stops the run then. */
 export const listAdopted = (cluster: ClusterView): HostView[] =>
   isSilent(cluster) ? [] : cluster.hosts.filter(isAdopted);
 
@@ -83,7 +83,7 @@ export function stopForAdopted(cluster: ClusterView, why: string, before = [t`Do
   });
 }
 
-/** The time in which clients change from http to https. */
+/** Checks the transition period in which clients move from http to https. */
 export const checkPlainClients: Check = ({ input, hosts, profileArg }) => {
   if (!input.profile.etcd.plainHttp || (input.allowed.postpones && hosts.some(({ former }) => former))) return [];
   const old = hosts.filter(({ version }) => version !== undefined && !canServeBoth(version));
@@ -113,7 +113,7 @@ export const checkPlainClients: Check = ({ input, hosts, profileArg }) => {
 
 export const checkLearnerTls: Check = ({ input, hosts }) => {
   const { observed } = input;
-  if (!mayMovePeers(input)) return [];
+  if (!canChangePeerUrls(input)) return [];
   const open = hosts.filter(
     ({ name, version }) =>
       observed?.members.some((each) => each.name === name && each.isLearner && each.peerUrls.some(isHttp)) &&

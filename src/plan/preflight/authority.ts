@@ -16,7 +16,7 @@ import { checkClientCertificates, checkHostCertificates, isDue } from '../certif
 import { type Findings, type PreflightFinding, stop, warn } from '../finding.ts';
 import { canSign } from '../rotation.ts';
 import { type ClusterView, type HostView, tryInspect } from '../view.ts';
-import { findHolders, findStrangers, hasOwnToken, isOwnName } from './ca-holders.ts';
+import { findCaHolders, findHostsWithUnknownCa, hasOwnToken, isOwnName } from './ca-holders.ts';
 import type { Check } from './check.ts';
 import { formatCommand } from './identity.ts';
 
@@ -44,7 +44,7 @@ function hasOtherSource(cluster: ClusterView, anchor: Anchor): boolean {
   return isOwnName(cluster, known.commonName) && known.selfSigned === false;
 }
 
-/** Stops that a new CA removes, and how the old one is lost. Members may still trust what another machine has: only a user can know. */
+/** Blocking findings that a new CA resolves. Another machine may still have the trusted CA, which only the user can know. */
 const REMOVED_BY_NEW_CA: Readonly<Record<string, { loss?: 'lost'; needsUser?: true }>> = {
   'ca-expired': {},
   'ca-replaced': { needsUser: true },
@@ -67,7 +67,7 @@ export function findCaReplacement(
   return { loss: stops.find((each) => each?.loss)?.loss };
 }
 
-/** Without its key a CA goes on being trusted; only what has to be signed now stops a run. */
+/** A CA without its key is still trusted, so a run stops only if a certificate has to be signed now. */
 const needsSignature = (cluster: ClusterView): boolean =>
   [...cluster.hosts.flatMap((view) => checkHostCertificates(cluster, view)), ...checkClientCertificates(cluster)].some(
     isDue,
@@ -170,8 +170,8 @@ function checkMissingCa(cluster: ClusterView, anchor: Anchor): Findings {
       remedy: [t`Put it back into ${getStateFolder(profile)}. It is no secret and lies on every host, too.`],
     });
   if (!hasOwnAuthority(profile)) return [];
-  const holders = findHolders(cluster, anchor);
-  const elsewhere = cluster.anchors.filter((each) => !state.ca[each] && findHolders(cluster, each).length > 0);
+  const holders = findCaHolders(cluster, anchor);
+  const elsewhere = cluster.anchors.filter((each) => !state.ca[each] && findCaHolders(cluster, each).length > 0);
   if (holders.length > 0)
     return (
       anchor === elsewhere[0] &&
@@ -235,8 +235,8 @@ function checkFingerprint(cluster: ClusterView, anchor: Anchor, known: Certifica
 function checkHostCas(cluster: ClusterView, anchor: Anchor): Findings {
   const { input, profileArg } = cluster;
   const { profile, state } = input;
-  // What is on the host that joins says nothing about the cluster's CA.
-  const strangers = findStrangers(cluster, anchor).filter(({ name }) => name !== input.allowed.joining);
+  // The files of a joining host are no evidence of the cluster's CA.
+  const strangers = findHostsWithUnknownCa(cluster, anchor).filter(({ name }) => name !== input.allowed.joining);
   if (strangers.length === 0) return undefined;
   if (state.rotation?.atOnce)
     return (

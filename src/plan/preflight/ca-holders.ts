@@ -11,7 +11,7 @@ export const isOwnName = ({ input }: ClusterView, name: string | undefined): boo
   name?.startsWith(`${input.profile.name} etcd `) === true;
 
 /** Hosts with a CA of this cluster, recognized by our configuration beside it or by the name of our CAs. */
-export const findHolders = (cluster: ClusterView, anchor: Anchor) =>
+export const findCaHolders = (cluster: ClusterView, anchor: Anchor) =>
   cluster.hosts.flatMap((view) => {
     const path = view.layout.trust[anchor];
     const info = inspectFile(cluster.input, view.facts.files[path]);
@@ -22,8 +22,8 @@ export const findHolders = (cluster: ClusterView, anchor: Anchor) =>
   });
 
 /** Hosts whose CA this cluster neither has nor had. */
-export const findStrangers = (cluster: ClusterView, anchor: Anchor) =>
-  findHolders(cluster, anchor).filter(
+export const findHostsWithUnknownCa = (cluster: ClusterView, anchor: Anchor) =>
+  findCaHolders(cluster, anchor).filter(
     ({ view, fingerprint }) =>
       cluster.cas[anchor]?.every((each) => each.fingerprint !== fingerprint) === true &&
       !hasFormerCa(cluster, view, anchor) &&
@@ -53,7 +53,7 @@ export const checkJoiningHost: Check = (cluster) => {
   const { allowed, takeOver, profile } = input;
   const view = hosts.find(({ name }) => name === allowed.joining);
   if (view === undefined || hasOwnToken(cluster, view) || takeOver.includes(view.name)) return [];
-  if (anchors.every((anchor) => findStrangers(cluster, anchor).every((each) => each.view !== view))) return [];
+  if (anchors.every((anchor) => findHostsWithUnknownCa(cluster, anchor).every((each) => each.view !== view))) return [];
   return stop('ca-mismatch', [view], {
     what: t`${view.name} has files of a cluster named ${profile.name}, with a CA that this machine does not know.`,
     why: t`Another machine may have made a cluster of the same name there, or changed the CA of this one.`,

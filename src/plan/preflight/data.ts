@@ -24,7 +24,7 @@ interface FormerFolder {
 }
 
 /** Where data or log lie if the host's configuration names another folder, unless that one is known to be empty. */
-function findFormerFolder({
+function findPreviousDataFolder({
   current,
   layout: { dataDir, walDir },
   facts,
@@ -42,7 +42,7 @@ function findFormerFolder({
 
 export const checkDataDirs: Check = ({ profileArg, hosts }) => {
   const moved = hosts.flatMap((view) => {
-    const folder = findFormerFolder(view);
+    const folder = findPreviousDataFolder(view);
     return folder === undefined ? [] : [{ name: view.name, host: view.host, ...folder }];
   });
   return [...groupBy(moved, ({ before, after }) => `${before} ${after}`).values()].map((members) => {
@@ -65,13 +65,13 @@ export const checkDataDirs: Check = ({ profileArg, hosts }) => {
 
 const DISK_MISSING = 'disk-missing';
 
-/** Where its unit waits for a disk that is not there, nothing is known of its data. */
+/** If a member waits for a disk that is not mounted, the state of its data is unknown. */
 export const checkDataDisks: Check = ({ profileArg, hosts }) =>
   hosts.map((view) => {
     const { name, host, newcomer, disks, layout, facts } = view;
     const started = facts.files[layout.unitFile ?? layout.confFile]?.content ?? '';
     const missing = readDisks(started).filter((disk) => !disks.includes(disk));
-    if (newcomer || missing.length === 0 || findFormerFolder(view) !== undefined) return [];
+    if (newcomer || missing.length === 0 || findPreviousDataFolder(view) !== undefined) return [];
     return stop(DISK_MISSING, [name], {
       what: t`The disk of ${name}’s data is not mounted at ${formatList(missing)}.`,
       why: t`etcd does not start without it: in an empty folder it would begin an empty cluster.`,
@@ -93,8 +93,8 @@ export const checkDataDisks: Check = ({ profileArg, hosts }) =>
     });
   });
 
-/** What else is wrong with data that cannot be seen is no finding. */
-export function withoutHiddenData(findings: PreflightFinding[]): PreflightFinding[] {
+/** Drops findings about data on hosts whose data disk is not mounted. */
+export function withoutUnmountedData(findings: PreflightFinding[]): PreflightFinding[] {
   const hosts = findings.flatMap((each) => (each.id === DISK_MISSING ? each.hosts : []));
   return findings.filter(
     (each) => !/^(data-lost|wal-|leftover-)/.test(each.id) || !each.hosts.some((name) => hosts.includes(name)),
@@ -109,7 +109,7 @@ export const checkLogs: Check = (cluster) => {
   const { input, profileArg, hosts } = cluster;
   const { profile } = input;
   const empty = hosts.filter(
-    (view) => !view.hasStarted && findFormerFolder(view) === undefined && !hasLeftoverData(view),
+    (view) => !view.hasStarted && findPreviousDataFolder(view) === undefined && !hasLeftoverData(view),
   );
   const lost = empty.filter((view) => wasStarted(cluster, view));
   const serves = isServing(input);
@@ -129,7 +129,7 @@ export const checkLogs: Check = (cluster) => {
     input.observed === undefined && !isKnownCluster(input.state) && hosts.some(({ hasStarted }) => hasStarted)
       ? empty.filter((view) => !lost.includes(view))
       : [];
-  // Members that are left cannot take in new ones.
+  // Without a majority the remaining members cannot add new ones.
   const { length: total } = profile.hosts;
   const isMajorityLost = lost.length > 0 && total - lost.length < getQuorum(total);
   if (isMajorityLost && !serves)

@@ -10,11 +10,11 @@ import { quote } from '../../base/quote.ts';
 import { compareMemberList, formatMemberId, listMembers } from '../../etcd/members.ts';
 import { toHttps } from '../../etcd/peer-tls.ts';
 import { readProcessSettings } from '../../etcd/setting.ts';
-import { mayServePlain } from '../adopted.ts';
+import { canServeWithoutTls } from '../adopted.ts';
 import { stop } from '../finding.ts';
 import { getServiceName } from '../foreign.ts';
 import type { ObservedCluster } from '../input.ts';
-import { mayMovePeers } from '../peer-tls.ts';
+import { canChangePeerUrls } from '../peer-tls.ts';
 import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
 
@@ -33,7 +33,7 @@ export const checkPeerTls: Check = ({ input, profileArg, hosts }) => {
     const known = hasStarted ? getKnownUrls(observed, view) : [];
     return !known.includes(member.peerUrl) && becomesHttps(known, member.peerUrl) ? [{ name, known }] : [];
   });
-  const isAllowed = mayMovePeers(input);
+  const isAllowed = canChangePeerUrls(input);
   if (open.length === 0 || (isAllowed && observed !== undefined)) return [];
   return stop('peers-without-tls', open, {
     what: t`${formatList(open, t`is`, t`are`)} known to the others as ${formatList(open.flatMap(({ known }) => known))}: without TLS.`,
@@ -44,7 +44,7 @@ export const checkPeerTls: Check = ({ input, profileArg, hosts }) => {
       isAllowed
         ? t`Bring its members up as they were, with http in their own --listen-peer-urls, then again:`
         : t`One member after another goes to https, and all data stays, by:`,
-      mayServePlain(state) ? formatCommand('replay', profileArg) : formatCommand('doctor', profileArg, '--fix'),
+      canServeWithoutTls(state) ? formatCommand('replay', profileArg) : formatCommand('doctor', profileArg, '--fix'),
     ],
   });
 };
@@ -55,7 +55,7 @@ function getKnownUrls(observed: ObservedCluster | undefined, { name, current, me
   return listed ?? (current?.ETCD_INITIAL_ADVERTISE_PEER_URLS ?? member.peerUrl).split(',');
 }
 
-/** Members that the kubelet starts instead of a service, or the other way round: they look like another etcd beside lost data. */
+/** Detects a switch between static pods and services, which would otherwise look like a foreign etcd and lost data. */
 export const checkRuntime: Check = ({ hosts, token }) => {
   const found = hosts.filter(({ name, runtime, foreign, isOurs, newcomer }) =>
     foreign.some((other) => {

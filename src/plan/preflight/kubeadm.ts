@@ -51,7 +51,7 @@ export const checkKubeadmLayout: Check = ({ input: { profile }, hosts }) => {
           ]
         : []),
     ].join(' '),
-    // Not by itself: a certificate that kubeadm renews lacks the name, and its member would be shut out.
+    // Only advice: a certificate that kubeadm renews lacks the name, and its member would be locked out.
     remedy: isOpen
       ? [
           t`To let members alone in there, set this in the profile, below ca, unless kubeadm renews their certificates:`,

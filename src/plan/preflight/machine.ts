@@ -135,7 +135,7 @@ export const checkWriteAccess: Check = ({ hosts }) =>
     });
   });
 
-/** Findings of hosts that get files although nothing can be written there. A member to which nothing is written bears that. */
+/** Findings of hosts that get files although nothing can be written there. A member without file changes keeps working. */
 export const listUnwritable = (findings: readonly PreflightFinding[], actions: readonly Action[]): PreflightFinding[] =>
   findings.filter(
     ({ id, hosts }) => id === 'read-only' && actions.some(({ kind, host }) => kind === 'files' && hosts.includes(host)),

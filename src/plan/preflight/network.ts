@@ -111,7 +111,7 @@ function getMetricsPort({ host }: HostView, fallback: string): number | undefine
   return URL.canParse(url) ? getPort(new URL(url)) : undefined;
 }
 
-/** In the plan that opens the port. */
+/** Reported only by the plan that opens the port. */
 export const checkOpenMetrics: Check = ({ input: { profile }, hosts }) => {
   const opened = listOpenMetrics(profile).filter(
     ({ name, scheme }) =>

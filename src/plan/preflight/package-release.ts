@@ -8,7 +8,7 @@ import { note, warn } from '../finding.ts';
 import type { HostView } from '../view.ts';
 import type { Check } from './check.ts';
 
-/** A new cluster starts with what is installed, whose faults matter as much. */
+/** A new cluster also runs an etcd that is already installed, so its faults count, too. */
 const hasInstalled = ({ needsPackage, archive, runtime, version }: HostView): boolean =>
   !needsPackage && archive === undefined && !runtime.runsImage && version !== undefined;
 

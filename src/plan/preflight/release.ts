@@ -10,7 +10,7 @@ import { getPresentVersion } from '../archive-actions.ts';
 import { note, warn } from '../finding.ts';
 import type { Check } from './check.ts';
 
-/** Only of archives: which package or image there is, others decide. */
+/** Only for archives: the user cannot choose the release of a package or an image here. */
 export const checkRelease: Check = ({ input, hosts }) => {
   if (input.allowed.renews !== undefined || input.allowed.postpones || input.allowed.undoesUpgrade) return [];
   const getting = hosts.filter((view) => {

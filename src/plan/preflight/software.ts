@@ -125,7 +125,7 @@ export const checkFlags: Check = ({ input: { profile }, hosts }) =>
       return problem === undefined ? [] : [{ name, version, problem }];
     });
     const [first] = wrong;
-    if (first === undefined) return [checkFlagValue(flag, String(value)), setTwice(flag, profile.etcd.extraArgs)];
+    if (first === undefined) return [checkFlagValue(flag, String(value)), checkFlagAlias(flag, profile.etcd.extraArgs)];
     const isRefused = hosts.some(({ name, runtime }) => runtime.refusesUnknownSettings && name === first.name);
     return stop('unknown-flag', wrong, {
       what: t`etcd ${first.version} does not know etcd.extraArgs.${flag}.`,
@@ -145,7 +145,7 @@ function checkFlagValue(flag: string, value: string) {
       });
 }
 
-function setTwice(flag: string, extraArgs: Readonly<Record<string, unknown>>) {
+function checkFlagAlias(flag: string, extraArgs: Readonly<Record<string, unknown>>) {
   const other = findOtherName(flag, extraArgs);
   return other === undefined
     ? []

@@ -30,7 +30,7 @@ export function renderServiceScript(
   disks: readonly string[] = [],
   flags: readonly Setting[] = [],
 ): string {
-  const { settingsFile, logFile } = openrcOf(layout);
+  const { settingsFile, logFile } = getOpenrcPaths(layout);
   const [conf, settings, log] = [layout.confFile, settingsFile, logFile].map(quote);
   return `#!/sbin/openrc-run
 ${renderHeader(cluster)}
@@ -71,7 +71,7 @@ export function renderServiceSettings(
   layout: Layout,
   environment: readonly EnvironmentVariable[],
 ): string {
-  const { logFile } = openrcOf(layout);
+  const { logFile } = getOpenrcPaths(layout);
   return `${[
     renderHeader(cluster),
     `# Every setting of etcd is in ${layout.confFile}.`,
@@ -81,7 +81,7 @@ export function renderServiceSettings(
   ].join('\n')}\n`;
 }
 
-function openrcOf({ openrc }: Layout): NonNullable<Layout['openrc']> {
+function getOpenrcPaths({ openrc }: Layout): NonNullable<Layout['openrc']> {
   if (openrc === undefined) throw new RangeError('this layout has no OpenRC service');
   return openrc;
 }

@@ -7,7 +7,7 @@ import { withDisks } from '../with-disks.ts';
 import { checkKeyAccess, checkYamlFlags } from './checks.ts';
 import { computeStartChecksum, renderServiceScript, renderServiceSettings, START_CHECKSUM_VARIABLE } from './files.ts';
 import { OPENRC_INIT } from './init.ts';
-import { getOpenrc } from './service.ts';
+import { createOpenrcManager } from './service.ts';
 
 export const OPENRC: HostRuntime = {
   ...describeOwnService(OPENRC_INIT),
@@ -19,7 +19,7 @@ export const OPENRC: HostRuntime = {
   listPostWriteCommands: ({ serviceName = '' }, { enable }) => (enable ? [OPENRC_INIT.enable(serviceName)] : []),
   buildPostWriteScript: ({ serviceName }, { enable }) =>
     enable ? `rc-update -q add ${serviceName} default` : undefined,
-  getServiceManager: getOpenrc,
+  getServiceManager: createOpenrcManager,
 
   renderFiles({ cluster, version, settings, environment, hasRevocations }, host) {
     const { layout, binary } = host;

@@ -15,7 +15,7 @@ printf '%s\\n' "$(state), etcd $(pid=$(member); [ -n "$pid" ] && printf '%s\\n' 
 const LOGS = '[ ! -e "$1" ] || exec tail -n "$2" -- "$1"';
 
 /** @throws RangeError for a layout without OpenRC */
-export function getOpenrc({
+export function createOpenrcManager({
   serviceName,
   confFile,
   dataDir,
@@ -24,7 +24,7 @@ export function getOpenrc({
 }: Pick<Layout, 'serviceName' | 'confFile' | 'dataDir' | 'unitFile' | 'openrc'>): ServiceManager {
   if (serviceName === undefined || unitFile === undefined || openrc === undefined)
     throw new RangeError('this layout has no OpenRC service');
-  // It has its settings from the file, or all as flags.
+  // Its process is recognized by either argument: the configuration file, or the data directory if all settings are flags.
   const service = [serviceName, `--config-file=${confFile}\n--data-dir=${dataDir}`];
   const label = t`inspect OpenRC`;
   return {

@@ -7,7 +7,7 @@ import { parseFlagVariables, type Setting } from '../../etcd/setting.ts';
 import { type Layout, MANIFESTS } from '../layout.ts';
 import { SYSTEMD_INIT } from '../systemd/init.ts';
 import { buildUnitScript, listUnitCommands } from '../systemd/post-write.ts';
-import type { FileWrite, HostRuntime, HostText, RuntimeHost, WrittenFile } from '../types.ts';
+import type { FileWrite, HostRuntime, RenderedFile, RuntimeHost, WrittenFile } from '../types.ts';
 import { withDisks } from '../with-disks.ts';
 import { checkKubelet } from './checks.ts';
 import {
@@ -19,7 +19,7 @@ import {
   renderKubeletDropIn,
 } from './kubelet.ts';
 import { getEtcdImage, readStaticPod, renderStaticPod } from './manifest.ts';
-import { getKubelet } from './service.ts';
+import { createKubeletManager } from './service.ts';
 
 export const STATIC_POD: HostRuntime = {
   init: SYSTEMD_INIT,
@@ -41,7 +41,7 @@ export const STATIC_POD: HostRuntime = {
   isStarted: ({ facts, layout }) => facts.files[layout.confFile] !== undefined,
   isShared: isKubernetesNode,
   listOverrides: () => [],
-  getServiceManager: getKubelet,
+  getServiceManager: createKubeletManager,
 
   renderFiles(member, host) {
     const { layout, image = getEtcdImage(member.version) } = host;
@@ -109,7 +109,7 @@ const keepInitialMembers = (settings: readonly Setting[], { hasStarted, current 
   ]);
 
 /** Sets the kubelet up as etcd's service manager, unless it belongs to a Kubernetes. */
-function renderKubeletFiles(cluster: string, host: RuntimeHost): HostText[] {
+function renderKubeletFiles(cluster: string, host: RuntimeHost): RenderedFile[] {
   const { facts, layout } = host;
   if (layout.kubelet === undefined || isKubernetesNode(host)) return [];
   const { configFile, dropIn, file: owned } = layout.kubelet;

@@ -43,7 +43,7 @@ export function renderStaticPod({
   const certificates = posix.dirname(layout.certificates.server.cert);
   // The data itself first, under the name that kubeadm gives it.
   const [data = '', wal] = listWritablePaths(layout);
-  const { probes, ports } = probesOf(version, value('listen-metrics-urls').split(',')[0] ?? '');
+  const { probes, ports } = buildProbes(version, value('listen-metrics-urls').split(',')[0] ?? '');
   const pod = {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -109,7 +109,7 @@ export function renderStaticPod({
  * 3.5.11), by a named port since 1.34, the first with an etcd 3.6 of its own. The version of kubeadm is unknown here, so each
  * etcd gets the probes of the kubeadm that shipped it: 1.33.7 probed 3.5.24 by port number.
  */
-function probesOf(version: string, metricsUrl: string) {
+function buildProbes(version: string, metricsUrl: string) {
   const url = new URL(metricsUrl);
   const port = getPort(url);
   const named = compareVersions(version, '3.6.0') >= 0;
@@ -120,7 +120,7 @@ function probesOf(version: string, metricsUrl: string) {
     port: named ? 'probe-port' : port,
     scheme: url.protocol === 'https:' ? 'HTTPS' : 'HTTP',
   });
-  // Four minutes for the first sign of life, as kubeadm waits for the control plane.
+  // The startup probe allows four minutes, as long as kubeadm waits for the control plane.
   const slow = (path: string, failureThreshold: number) => ({
     failureThreshold,
     httpGet: httpGet(path),

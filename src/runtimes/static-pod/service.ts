@@ -17,7 +17,7 @@ printf '%s\\n' "kubelet $(systemctl is-active kubelet.service), etcd $(pid=$(mem
 const KUBELET_LOGS = 'exec journalctl --no-pager -o cat -n "$1" -u kubelet.service';
 
 /** @throws RangeError for a layout without a kubelet */
-export function getKubelet({
+export function createKubeletManager({
   confFile,
   waitingFile,
   dataDir,

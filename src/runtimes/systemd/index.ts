@@ -6,7 +6,7 @@ import { describeOwnService } from '../own-service.ts';
 import type { HostRuntime } from '../types.ts';
 import { SYSTEMD_INIT } from './init.ts';
 import { buildUnitScript, listUnitCommands } from './post-write.ts';
-import { getSystemd } from './service.ts';
+import { createSystemdManager } from './service.ts';
 import { renderUnit } from './unit.ts';
 
 /** Foreign drop-ins beside our unit; those of the distribution are elsewhere. Only plain names, since they go into commands. */
@@ -20,7 +20,7 @@ export const SYSTEMD: HostRuntime = {
   readConfiguration: (text) => ({ variables: parseEnvironmentFile(text) }),
   listOverrides: ({ service }) => (service?.fragment ?? '').split(' ').filter((path) => DROP_IN.test(path)),
   planRemoval: ({ layout }) => ({ steps: [], files: [layout.unitFile] }),
-  getServiceManager: ({ serviceName }) => getSystemd(`${serviceName}.service`),
+  getServiceManager: ({ serviceName }) => createSystemdManager(`${serviceName}.service`),
 
   renderFiles({ cluster, settings, environment }, { layout, binary, disks }) {
     const { confFile, conf, unitFile, unit } = layout;

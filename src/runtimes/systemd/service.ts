@@ -15,7 +15,7 @@ const SHOW = 'exec systemctl show -p ActiveState -p SubState -p Result -p NResta
 const LOGS = 'exec journalctl --no-pager -o cat -n "$2" -u "$1"';
 
 /** @param unit name of the unit, e.g. `etcd.service` */
-export const getSystemd = (unit: string): ServiceManager => ({
+export const createSystemdManager = (unit: string): ServiceManager => ({
   name: 'systemd',
   start: (verb) => ({ script: START, args: [verb, unit], label: `systemctl ${verb} ${unit}` }),
   stop: () => ({ script: STOP, args: [unit], label: `systemctl stop ${unit}` }),

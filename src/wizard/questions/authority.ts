@@ -1,9 +1,9 @@
 /** Questions about the CA; those about Vault are in vault.ts. */
 import { t } from '../../base/language.ts';
+import { usesStaticPods } from '../../profile/kubeadm.ts';
 import { canIssueIntermediate, hasCaKey, isCaBundle, readCaUse } from '../ca-capabilities.ts';
 import { normalizePath, validatePath } from '../file-paths.ts';
 import { findChosenCa, formatCaSource, listFoundCaChoices, listOfferedCas, parseCaSource } from '../found-ca.ts';
-import { isStaticPod } from '../static-pod.ts';
 import type { Answers, ProfilePart, QuestionEntry } from '../types.ts';
 
 declare module '../types.ts' {
@@ -39,7 +39,7 @@ export const AUTHORITY: readonly QuestionEntry[] = [
       {
         value: 'self-signed',
         label: t`self-signed`,
-        detail: isStaticPod(answers)
+        detail: usesStaticPods(answers)
           ? t`A new certificate authority (CA), for clients and peers alike.`
           : t`A new certificate authority (CA), made just for this cluster.`,
       },

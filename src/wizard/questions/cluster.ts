@@ -1,9 +1,9 @@
 import { t } from '../../base/language.ts';
 import { listConsumerKinds } from '../../profile/consumers.ts';
+import { usesStaticPods } from '../../profile/kubeadm.ts';
 import { NAME_RULE, OPEN_METRICS_URL, PROFILE_NAME } from '../../profile/names.ts';
 import { CONSUMERS, listConsumerChoices, listConsumers, listDefaultConsumers } from '../consumers.ts';
 import { splitWords } from '../hosts.ts';
-import { isStaticPod } from '../static-pod.ts';
 import type { Consumer, QuestionEntry } from '../types.ts';
 
 declare module '../types.ts' {
@@ -130,7 +130,7 @@ export const CLUSTER: readonly QuestionEntry[] = [
     label: t`Used by`,
     why: t`Everything that connects to etcd shows a certificate. You get one named root, for etcdctl and for this program; each program selected here gets its own, which can be replaced separately. Once etcd is up, you see the command that prints the configuration for each and copies its files. kubeadm refuses an old etcd, so the plan checks the version. You can add more at any time.`,
     hint: (answers) =>
-      isStaticPod(answers) && answers.topology !== 'stacked'
+      usesStaticPods(answers) && answers.topology !== 'stacked'
         ? t`with the kubelet this is usually kubeadm; select any number`
         : t`only etcdctl is fine: you can add more later`,
     default: (answers) => listDefaultConsumers(answers).join(' '),

@@ -1,5 +1,6 @@
 import { t } from '../../base/language.ts';
 import { STATIC_POD_VERSION } from '../../etcd/release-table.ts';
+import { usesStaticPods } from '../../profile/kubeadm.ts';
 import {
   describeNeededArchives,
   findArchiveVersion,
@@ -15,7 +16,7 @@ import {
   getOfferedRelease,
   summarizeAutomaticInstall,
 } from '../automatic-install.ts';
-import { isStaticPod, normalizeVersion, validateEtcdVersion } from '../static-pod.ts';
+import { normalizeVersion, validateEtcdVersion } from '../static-pod.ts';
 import type { ArchiveAnswer, QuestionEntry } from '../types.ts';
 
 declare module '../types.ts' {
@@ -41,7 +42,7 @@ export const INSTALL: readonly QuestionEntry[] = [
         ? t`use what is installed, otherwise the distribution’s package`
         : t`etcd ${release}: better than what the hosts’ package has`;
     },
-    when: (answers) => !isStaticPod(answers),
+    when: (answers) => !usesStaticPods(answers),
     default: () => 'auto',
     choices: (answers) => [
       {
@@ -78,7 +79,7 @@ export const INSTALL: readonly QuestionEntry[] = [
     label: t`Release`,
     why: t`Type a version, and this computer downloads etcd’s own release of it for each kind of processor that your hosts have. Or name archives that you have, by path or URL, one for each kind. If the file’s name does not say which processor it is for, write that first: arm64=~/etcd.tar.gz. Every archive is checked against the SHA256SUMS file beside it, here and on the host.`,
     hint: describeNeededArchives,
-    when: (answers) => !isStaticPod(answers) && answers.install === 'archive',
+    when: (answers) => !usesStaticPods(answers) && answers.install === 'archive',
     validate: validateArchives,
     parse: (text) => ({ archives: parseArchives(text) }),
     format: ({ archives }) => formatArchives(archives),
@@ -105,7 +106,7 @@ export const INSTALL: readonly QuestionEntry[] = [
     label: t`etcd version`,
     why: t`The kubelet runs Kubernetes’ own build of etcd, a container image: registry.k8s.io/etcd, with the version in its name. Nothing is installed on the hosts, but they must reach that registry or have the image already. Where kubeadm is installed, "kubeadm config images list" shows the version that goes with it; kubeadm also accepts others that are new enough. Not every version of etcd has such an image.`,
     hint: () => t`${STATIC_POD_VERSION}: it has an image, and every kubeadm accepts it`,
-    when: isStaticPod,
+    when: usesStaticPods,
     default: () => STATIC_POD_VERSION,
     validate: validateEtcdVersion,
     parse: (text) => ({ etcdVersion: normalizeVersion(text) }),

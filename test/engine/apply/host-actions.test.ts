@@ -4,7 +4,7 @@ import { moveAside, stopForeign } from '../../../src/engine/apply/host-actions.t
 import { createServiceControl } from '../../../src/engine/apply/service.ts';
 import { type ApplyContext, REPLAY } from '../../../src/engine/options.ts';
 import type { ExecOptions } from '../../../src/hosts/transport.ts';
-import { getKubelet } from '../../../src/runtimes/static-pod/service.ts';
+import { createKubeletManager } from '../../../src/runtimes/static-pod/service.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 
@@ -16,7 +16,7 @@ function prepare(answer = {}) {
   const context = {
     ...{ profile: profileOf(), operation: REPLAY, touched: new Set(), transports: new Map([['pi1', host]]) },
     service: createServiceControl(
-      () => getKubelet(POD),
+      () => createKubeletManager(POD),
       () => undefined,
     ),
     emit() {},

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { createServiceControl } from '../../../src/engine/apply/service.ts';
-import { getKubelet } from '../../../src/runtimes/static-pod/service.ts';
+import { createKubeletManager } from '../../../src/runtimes/static-pod/service.ts';
 import { sleep, waitFor } from '../../setup/process.ts';
 import { failureOf, shellTransport } from './shell-transport.ts';
 
@@ -66,7 +66,7 @@ esac`,
   }
 
   get service() {
-    const kubelet = getKubelet({ confFile: this.manifest, waitingFile: this.waiting, dataDir: this.data });
+    const kubelet = createKubeletManager({ confFile: this.manifest, waitingFile: this.waiting, dataDir: this.data });
     return createServiceControl(
       () => kubelet,
       (_, state) => this.states.push(state),

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, type TestContext } from 'vitest';
 import { createServiceControl } from '../../../src/engine/apply/service.ts';
-import { getOpenrc } from '../../../src/runtimes/openrc/service.ts';
+import { createOpenrcManager } from '../../../src/runtimes/openrc/service.ts';
 import { shells, temporary } from '../../hosts/shells.ts';
 import { failureOf, shellTransport } from './shell-transport.ts';
 
@@ -30,7 +30,7 @@ esac`,
   );
   const transport = shellTransport(`${at('bin')}:${path}`);
   const states: string[] = [];
-  const openrc = getOpenrc({
+  const openrc = createOpenrcManager({
     serviceName: 'etcd',
     confFile: at('conf.yml'),
     dataDir: at('data'),

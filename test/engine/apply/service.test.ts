@@ -2,10 +2,10 @@
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { createServiceControl } from '../../../src/engine/apply/service.ts';
-import { getOpenrc } from '../../../src/runtimes/openrc/service.ts';
-import { getSystemd } from '../../../src/runtimes/systemd/service.ts';
-import type { ServiceManager } from '../../../src/runtimes/types.ts';
+import { type ServiceManager } from '../../../src/runtimes/types.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
+import { createOpenrcManager } from '../../../src/runtimes/openrc/service.ts';
+import { createSystemdManager } from '../../../src/runtimes/systemd/service.ts';
 
 interface Answer {
   code?: number;
@@ -33,7 +33,7 @@ function world(manager: ServiceManager, answers: Record<string, Answer>) {
   return { control, transport, ran, states };
 }
 
-const systemd = getSystemd('etcd.service');
+const systemd = createSystemdManager('etcd.service');
 const START = 'systemctl start etcd.service';
 const SHOW = 'systemctl show etcd.service';
 const LOGS = 'journalctl -u etcd.service';
@@ -102,13 +102,13 @@ describe('a member under systemd', () => {
 });
 
 describe('a member under OpenRC', () => {
-  const openrc = getOpenrc({
+  const openrc = createOpenrcManager({
     serviceName: 'etcd',
     confFile: '/etc/etcd/conf.yml',
     dataDir: '/var/lib/etcd',
     unitFile: '/etc/init.d/etcd',
     openrc: { logFile: '/var/log/etcd.log' },
-  } as Parameters<typeof getOpenrc>[0]);
+  } as Parameters<typeof createOpenrcManager>[0]);
 
   it('reports each line of progress once, and has time beyond its own limit', async () => {
     const waits = 'OpenRC: started, etcd does not run';

@@ -4,16 +4,17 @@ import { Document, Scalar, visit } from 'yaml';
 import { formatMode } from '../../../../base/file-mode.ts';
 import { groupBy } from '../../../../base/group.ts';
 import { quote } from '../../../../base/quote.ts';
-import type { Anchor, LeafSpec } from '../../../../pki/types.ts';
+import { type Anchor, type LeafSpec } from '../../../../pki/types.ts';
 import { checkHostCertificates } from '../../../../plan/certificates.ts';
 import { getRevocations } from '../../../../plan/revocation.ts';
 import { renderHostTexts } from '../../../../plan/texts.ts';
-import type { ClusterView, HostView } from '../../../../plan/view.ts';
-import type { KeyAlgorithm, ProfileHost } from '../../../../profile/schema.ts';
-import type { Layout } from '../../../../runtimes/layout.ts';
+import { type ClusterView, type HostView } from '../../../../plan/view.ts';
+import { type KeyAlgorithm, type ProfileHost } from '../../../../profile/schema.ts';
+import { type Layout } from '../../../../runtimes/layout.ts';
 import { CONFIGURATION, HANDLERS, PLAYBOOK, RENEWAL, RENEWAL_TASKS, renderTasks } from './plays.ts';
 import { renderReadme } from './readme.ts';
 import { createTemplate, hasJinja } from './template.ts';
+import { renderMemberFiles } from '../../plan/texts.ts';
 
 /** Files of a CA on this machine. */
 export type CaPaths = Partial<Record<Anchor, { certificate: string; key: string }>>;
@@ -29,7 +30,7 @@ type Variables = Record<string, unknown>;
 export function renderAnsible(cluster: ClusterView, caPaths: CaPaths): Record<string, string | Buffer> {
   const { hosts } = cluster;
   const { profile } = cluster.input;
-  const texts = hosts.map((view) => renderHostTexts(cluster, view).files.map(({ text }) => text));
+  const texts = hosts.map((view) => renderMemberFiles(cluster, view).files.map(({ text }) => text));
   const [settings, unit] = [0, 1].map((index) => createTemplate(texts.map((files) => files[index] ?? '')));
   const renews = Object.keys(caPaths).length > 0;
   const variables = hosts.map((view) => ({
