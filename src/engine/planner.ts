@@ -37,7 +37,6 @@ export async function createPlanner(
 ): Promise<PlanNow> {
   const { profile, state, emit, signal, embedded, takeOver, operation, jobs } = options;
   const { allowed } = operation;
-  const planWith = (input: PlanInput) => planCluster(input, operation.plan);
   const freshToken = `${profile.name}-${randomBytes(4).toString('hex')}`;
   const transports = pickMembers(profile, connected);
   const { inspectCertificates } = await import('../pki/certificate.ts');
@@ -79,30 +78,11 @@ export async function createPlanner(
         stamp,
       };
       for (const job of jobs ?? []) Object.assign(input, await job.readInput(options, gathered.facts, known));
-      return { input, plan: planWith(input) };
+      return { input, plan: planCluster(input, operation.plan) };
     };
-    const { input: observed, plan: first } = await readUntilStable(read, signal);
-    facts = observed.facts;
-    const needed = listNeededArchives(first);
-    const archives = needed.size > 0 ? await options.archives?.examine(needed, known.resolved?.archives) : undefined;
-    const usesAuth = first.findings.some(({ id }) => id === 'upgrade') ? await askForAuth(options) : undefined;
-    const input: PlanInput = {
-      ...observed,
-      ...(archives && { archives }),
-      ...(usesAuth !== undefined && { usesAuth }),
-    };
-    const whole = archives === undefined && usesAuth === undefined ? first : planWith(input);
-    options.onPlanned?.(input);
-    if (!needsAuthority(input, whole)) return whole;
-    const authority = await source.inspect(listLeavesToSign(whole));
-    if (authority.signs === 'now') return planWith({ ...input, authority });
-    const { listCertificateFindings, readSignedCertificates } = await import('./signed-certificates.ts');
-    const answered = await readSignedCertificates(state, options.now(), authority);
-    return planWith({
-      ...input,
-      state: { ...known, requests: answered.requests },
-      authority: { ...authority, findings: [...authority.findings, ...listCertificateFindings(answered)] },
-    });
+    const reading = await readUntilStable(read, signal);
+    facts = reading.input.facts;
+    return completePlan(options, source, reading);
   };
   let last: { at: number; plan: Plan } | undefined;
   return async (locks) => {
@@ -114,6 +94,29 @@ export async function createPlanner(
     if (last === undefined || !isUnchanged || at - last.at > RECENT_MS) last = { at, plan: await plan() };
     return last.plan;
   };
+}
+
+/** Plans again with what the first plan turned out to need: archives, the state of etcd's authentication, the CA. */
+async function completePlan(options: ConvergeOptions, source: CaSource, reading: Reading): Promise<Plan> {
+  const { input: observed, plan: first } = reading;
+  const planWith = (input: PlanInput) => planCluster(input, options.operation.plan);
+  const needed = listNeededArchives(first);
+  const archives =
+    needed.size > 0 ? await options.archives?.examine(needed, observed.state.resolved?.archives) : undefined;
+  const usesAuth = first.findings.some(({ id }) => id === 'upgrade') ? await askForAuth(options) : undefined;
+  const input: PlanInput = { ...observed, archives, usesAuth };
+  const whole = archives === undefined && usesAuth === undefined ? first : planWith(input);
+  options.onPlanned?.(input);
+  if (!needsAuthority(input, whole)) return whole;
+  const authority = await source.inspect(listLeavesToSign(whole));
+  if (authority.signs === 'now') return planWith({ ...input, authority });
+  const { listCertificateFindings, readSignedCertificates } = await import('./signed-certificates.ts');
+  const answered = await readSignedCertificates(options.state, options.now(), authority);
+  return planWith({
+    ...input,
+    state: { ...input.state, requests: answered.requests },
+    authority: { ...authority, findings: [...authority.findings, ...listCertificateFindings(answered)] },
+  });
 }
 
 /** A run does not warn about the unfinished operations that it continues. A dry run names them all. */

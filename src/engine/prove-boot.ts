@@ -6,8 +6,8 @@ import { forEachHost } from '../base/parallel.ts';
 import { toRootCommands } from '../hosts/service-commands.ts';
 import type { Transport } from '../hosts/transport.ts';
 import { describeMissingStart, listBootServices } from '../plan/boot.ts';
+import { getLayout } from '../runtimes/index.ts';
 import { getInit } from '../runtimes/init.ts';
-import { getLayout } from '../runtimes/layout.ts';
 import SCRIPT from './check-boot.sh';
 import type { ConvergeOptions } from './options.ts';
 

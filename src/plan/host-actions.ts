@@ -11,11 +11,11 @@ import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnTo
 import { type HostFiles, planHostFiles } from './files.ts';
 import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign.ts';
 import { planJobs } from './host-packages.ts';
-import { type OperationPlan } from './operation.ts';
+import type { OperationPlan } from './operation.ts';
 import { listWrittenFiles } from './restart.ts';
-import { describeServiceStop, planMoveAside, planMemberStop } from './retire.ts';
+import { describeServiceStop, planMemberStop, planMoveAside } from './retire.ts';
 import { findSlowestRoute } from './round-trip.ts';
-import { type Action, type FileChange } from './types.ts';
+import type { Action, FileChange } from './types.ts';
 import { type ClusterView, type HostView, isRunning } from './view.ts';
 
 export function planHostActions(cluster: ClusterView, view: HostView, prepare: OperationPlan['prepareHost']): Action[] {

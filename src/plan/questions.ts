@@ -14,15 +14,8 @@ import {
   parseReleaseName,
 } from '../etcd/release.ts';
 import type { Profile } from '../profile/schema.ts';
-import { getRuntime } from '../runtimes/index.ts';
-import {
-  type Embedded,
-  getRestoredMark,
-  type Layout,
-  listDataFolders,
-  listPossibleLayouts,
-  PACKAGE_DATA_DIR,
-} from '../runtimes/layout.ts';
+import { getRuntime, listPossibleLayouts } from '../runtimes/index.ts';
+import { type Embedded, getRestoredMark, type Layout, listDataFolders, PACKAGE_DATA_DIR } from '../runtimes/layout.ts';
 import { listTrustFiles } from './adopted.ts';
 import { getArchiveSource } from './archive.ts';
 import { listBootServices } from './boot.ts';

@@ -1,8 +1,12 @@
 /** The runtimes: what starts etcd on a host. CONTRIBUTING.md describes how to add one. */
+
+import { posix } from 'node:path';
 import type { InitSystem } from '../base/facts.ts';
-import type { Profile, RuntimeName } from '../profile/schema.ts';
-import { EMBEDDED } from './embedded.ts';
-import { type Layout, selectRuntimeName } from './layout.ts';
+import { INIT_NAMES, isInitName } from '../base/facts.ts';
+import { usesStaticPods } from '../profile/kubeadm.ts';
+import type { Profile, ProfileHost, RuntimeName } from '../profile/schema.ts';
+import { buildEmbeddedLayout, EMBEDDED } from './embedded.ts';
+import type { Embedded, Layout } from './layout.ts';
 import { OPENRC } from './openrc/index.ts';
 import { STATIC_POD } from './static-pod/index.ts';
 import { SYSTEMD } from './systemd/index.ts';
@@ -13,5 +17,29 @@ const RUNTIMES: Record<RuntimeName, HostRuntime> = { systemd: SYSTEMD, openrc: O
 export const getRuntime = ({ kind }: Pick<Layout, 'kind'>): Runtime =>
   kind === 'embedded' ? EMBEDDED : RUNTIMES[kind];
 
-export const selectRuntime = (profile: Profile, init?: InitSystem): HostRuntime =>
-  RUNTIMES[selectRuntimeName(profile, init)];
+/** The profile's runtime, else the host's init system. A host with an unknown one is planned as systemd, and preflight stops there. */
+export function selectRuntime(profile: Profile, init?: InitSystem): HostRuntime {
+  if (usesStaticPods(profile)) return STATIC_POD;
+  if (profile.runtime !== 'auto') return RUNTIMES[profile.runtime];
+  return isInitName(init) ? RUNTIMES[init] : SYSTEMD;
+}
+
+/** @param host `init`: its init system from the facts, used unless the profile sets `runtime` */
+export function getLayout(
+  profile: Profile,
+  host: Pick<ProfileHost, 'name'> & { init?: InitSystem },
+  embedded?: Embedded,
+): Layout {
+  if (embedded) return buildEmbeddedLayout(profile, posix.join(embedded.root, host.name));
+  const own = profile.hosts.find(({ name }) => name === host.name);
+  const { dataDir = profile.etcd.dataDir, walDir = profile.etcd.walDir } = own ?? {};
+  if (dataDir !== profile.etcd.dataDir || walDir !== profile.etcd.walDir)
+    return getLayout({ ...profile, etcd: { ...profile.etcd, dataDir, walDir } }, host);
+  return selectRuntime(profile, host.init).buildLayout(profile);
+}
+
+/** Every layout that a host may have, the likeliest first, for use before its facts are known. */
+export const listPossibleLayouts = (profile: Profile, host: Pick<ProfileHost, 'name'>, embedded?: Embedded): Layout[] =>
+  INIT_NAMES.map((init) => getLayout(profile, { name: host.name, init }, embedded)).filter(
+    ({ kind }, index, [first]) => index === 0 || kind !== first?.kind,
+  );

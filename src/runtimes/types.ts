@@ -53,6 +53,9 @@ export interface Runtime {
 
 /** A runtime that a profile can name. Embedded members have a supervisor in this process instead of a service manager. */
 export interface HostRuntime extends Runtime {
+  /** Where the member's files are, with their owners and modes. */
+  buildLayout(profile: Profile): Layout;
+  /** The scripts that start, stop and inspect the member. */
   getServiceManager(layout: Layout): ServiceManager;
 }
 

@@ -12,8 +12,8 @@ import type { ServiceControl } from '../engine/apply/service.ts';
 import { parseEnvironmentFile } from '../etcd/environment-file.ts';
 import { buildChildEnvironment } from '../hosts/local.ts';
 import type { Transport } from '../hosts/transport.ts';
+import { ARGUMENTS_FILE, LOG_FILE } from '../runtimes/embedded.ts';
 import type { Embedded } from '../runtimes/layout.ts';
-import { ARGUMENTS_FILE, LOG_FILE } from '../runtimes/layout.ts';
 import { readIfExists } from '../state/files.ts';
 import WATCHED from './supervise.sh';
 

@@ -12,7 +12,7 @@ import type { FixChoice, FixRun } from '../../src/doctor/fix/choose.ts';
 import type { Diagnosis } from '../../src/doctor/types.ts';
 import type { CommandIo } from '../../src/frontends/io.ts';
 import type { Interaction } from '../../src/plan/interaction.ts';
-import { LOG_FILE } from '../../src/runtimes/layout.ts';
+import { LOG_FILE } from '../../src/runtimes/embedded.ts';
 import { type Fault, injectFault } from '../../src/sandbox/faults/fault.ts';
 import type { DialOptions, FaultInjector } from '../../src/sandbox/faults/fault-injector.ts';
 import { type EtcdBinaries, type EtcdVersion, findEtcd } from '../setup/etcd.ts';

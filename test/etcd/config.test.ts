@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { getGoArch, getUnsupportedArch } from '../../src/etcd/arch.ts';
 import { compareVersions, findFlagProblem, parseUpstreamVersion } from '../../src/etcd/versions.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { buildMemberSettings, withoutDefaultCompaction } from '../../src/runtimes/settings.ts';
 import { hostOf, profileOf } from './fixtures.ts';
 

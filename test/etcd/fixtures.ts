@@ -1,6 +1,6 @@
 import { parseProfile } from '../../src/profile/parse.ts';
 import type { Profile } from '../../src/profile/schema.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 
 /** A profile of three hosts with every default, changed as a test needs it. */
 export function profileOf(changes: Record<string, unknown> = {}): Profile {

@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import { toVariableName } from '../../src/etcd/setting.ts';
 import { compareVersions, findFlagProblem, getMinorVersion } from '../../src/etcd/versions.ts';
 import { findValueProblem, findYamlProblem, readYaml, renderYaml } from '../../src/etcd/yaml.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { type EtcdVersion, findEtcd } from '../setup/etcd.ts';

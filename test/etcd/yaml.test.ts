@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { toVariableName } from '../../src/etcd/setting.ts';
 import { findValueProblem, findYamlProblem, readYaml, renderYaml } from '../../src/etcd/yaml.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { computeStartChecksum } from '../../src/runtimes/openrc/files.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { profileOf } from './fixtures.ts';

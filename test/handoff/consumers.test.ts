@@ -7,7 +7,7 @@ import { renderKubeadm } from '../../src/features/handoff/render/kubeadm.ts';
 import { getInstallPlace } from '../../src/features/handoff/render/places.ts';
 import { renderPrometheus } from '../../src/features/handoff/render/prometheus.ts';
 import type { Profile } from '../../src/profile/schema.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { run } from '../setup/process.ts';
 import { inputWith, profileWith } from './profile.ts';
 

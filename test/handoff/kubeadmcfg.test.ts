@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { findRefusedNames, renderKubeadmcfg } from '../../src/features/handoff/render/kubeadmcfg.ts';
 import { listLeafSpecs } from '../../src/plan/leaves.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildPostWriteScript } from '../../src/engine/apply/post-write.ts';
 import { planCluster } from '../../src/plan/plan.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { factsOf, newWorld, type World } from './fixtures.ts';
 
 function fedora(): World {

@@ -26,7 +26,7 @@ import { planCluster } from '../../src/plan/plan.ts';
 import { joinPendingKeyPath } from '../../src/plan/requests.ts';
 import type { Action, ActionOf, FileChange, Plan } from '../../src/plan/types.ts';
 import type { Profile } from '../../src/profile/schema.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 
 export const NOW = Date.UTC(2026, 10, 21, 12);

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { planMembers } from '../features/plans.ts';
 import {
   brief,

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { parseCrl } from '../../src/pki/crl.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { identifyAuthority } from '../../src/plan/revocation.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { ca, planOf, requestIds, run } from './external-ca.ts';
 import { brief, factsOf, fakeCa, healthyWorld, inspect, NOW, newWorld, sign, type World } from './fixtures.ts';
 import { complete, revoke, serialOf } from './revoked.ts';

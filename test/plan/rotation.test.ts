@@ -9,7 +9,7 @@ import { chainsTo, findNearestCa } from '../../src/plan/leaves.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { findCaReplacement } from '../../src/plan/preflight/authority.ts';
 import { describeCa } from '../../src/plan/rotation.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import {
   brief,
   carryOut,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { planUninstall } from '../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../src/plan/plan.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { NODE_CONFIG } from '../../src/runtimes/static-pod/kubelet.ts';
 import { planMembers } from '../features/plans.ts';
 import {

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { writeCrl } from '../../src/pki/crl-writer.ts';
 import { planCluster } from '../../src/plan/plan.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { ca, requestIds } from './external-ca.ts';
 import { carryOut, DAY, externalCa, healthyWorld, NOW, on, sign, type World } from './fixtures.ts';
 import { revoke } from './revoked.ts';

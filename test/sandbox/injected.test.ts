@@ -11,7 +11,7 @@ import { renderEnvironmentFile } from '../../src/etcd/render.ts';
 import { createCa, openCa } from '../../src/pki/ca.ts';
 import { issueLeaf } from '../../src/pki/leaf.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
-import { getLayout } from '../../src/runtimes/layout.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { injectFault } from '../../src/sandbox/faults/fault.ts';
 import { openFaultInjector, type SandboxCluster } from '../../src/sandbox/faults/fault-injector.ts';

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { scriptsForEsbuild } from '../../scripts/shell-scripts.mjs';
 import { formatEnvironmentLine } from '../../src/etcd/environment-file.ts';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
-import { ARGUMENTS_FILE, LOG_FILE, PID_FILE } from '../../src/runtimes/layout.ts';
+import { ARGUMENTS_FILE, LOG_FILE, PID_FILE } from '../../src/runtimes/embedded.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { EmbeddedService } from '../../src/sandbox/supervisor.ts';
 import { findEtcd } from '../setup/etcd.ts';

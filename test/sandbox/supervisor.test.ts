@@ -2,7 +2,7 @@
 import { chmod, mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import { ARGUMENTS_FILE, LOG_FILE } from '../../src/runtimes/layout.ts';
+import { ARGUMENTS_FILE, LOG_FILE } from '../../src/runtimes/embedded.ts';
 import { EmbeddedService } from '../../src/sandbox/supervisor.ts';
 import { createFolder } from '../create-folder.ts';
 

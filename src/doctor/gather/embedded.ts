@@ -9,7 +9,7 @@ import { join, resolve } from 'node:path';
 import { t } from '../../base/language.ts';
 import { resolveSettings } from '../../etcd/effective-settings.ts';
 import { parseVariables } from '../../etcd/launch-config.ts';
-import { ARGUMENTS_FILE, LOG_FILE, PID_FILE } from '../../runtimes/layout.ts';
+import { ARGUMENTS_FILE, LOG_FILE, PID_FILE } from '../../runtimes/embedded.ts';
 import { type FileEvidence, type MemberEvidence, TRY_MANAGER } from '../evidence.ts';
 import { LogCollector } from '../log/lines.ts';
 import { readLocalFile } from './client.ts';

@@ -9,7 +9,7 @@ import type { FileBundle, RemoteFile } from '../../hosts/transport.ts';
 import type { Anchor } from '../../pki/types.ts';
 import type { ControllerState } from '../../plan/controller-state.ts';
 import type { ActionOf, Content, FileChange } from '../../plan/types.ts';
-import { getLayout } from '../../runtimes/layout.ts';
+import { getLayout } from '../../runtimes/index.ts';
 import type { ApplyContext } from '../options.ts';
 import { getBackupFolder, getTransport } from './context.ts';
 import CORRECT_MODES from './correct-modes.sh';

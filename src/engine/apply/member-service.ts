@@ -2,8 +2,7 @@
 
 import type { Transport } from '../../hosts/transport.ts';
 import type { Profile } from '../../profile/schema.ts';
-import { selectRuntime } from '../../runtimes/index.ts';
-import { getLayout } from '../../runtimes/layout.ts';
+import { getLayout, selectRuntime } from '../../runtimes/index.ts';
 import type { ServiceManager } from '../../runtimes/types.ts';
 import { createServiceControl, type ServiceControl } from './service.ts';
 

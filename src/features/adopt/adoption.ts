@@ -17,7 +17,7 @@ import { parseProfile } from '../../profile/parse.ts';
 import type { Profile, ProfileFile } from '../../profile/schema.ts';
 import { ProfileStore } from '../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions } from '../../runner/connect-options.ts';
-import { getLayout } from '../../runtimes/layout.ts';
+import { getLayout } from '../../runtimes/index.ts';
 import { buildMemberSettings } from '../../runtimes/settings.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { writeAtomic } from '../../state/files.ts';

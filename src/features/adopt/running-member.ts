@@ -11,7 +11,7 @@ import { parseDiscovery } from '../../hosts/discovery/discovery.ts';
 import { chooseEtcd, type EtcdInstance, getSetting } from '../../hosts/discovery/instances.ts';
 import type { HostReport } from '../../hosts/facts.ts';
 import type { ProfileFile, SshSettings } from '../../profile/schema.ts';
-import { MANIFESTS } from '../../runtimes/layout.ts';
+import { MANIFESTS } from '../../runtimes/static-pod/layout.ts';
 import { AdoptionError } from './error.ts';
 import type { RenewalFiles } from './vault-settings.ts';
 

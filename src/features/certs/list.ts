@@ -26,7 +26,7 @@ import type { Profile } from '../../profile/schema.ts';
 import { openProfile } from '../../profile/store.ts';
 import { type AccessOptions, buildConnectOptions, withTransports } from '../../runner/connect-options.ts';
 import { loadSecretFiles } from '../../runner/converge.ts';
-import { getLayout } from '../../runtimes/layout.ts';
+import { getLayout } from '../../runtimes/index.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { writeAtomic } from '../../state/files.ts';
 import { formatIssuedClients, listIssuedClients } from './clients.ts';

@@ -10,7 +10,7 @@ import type { RunContext } from '../../plan/interaction.ts';
 import { openProfile } from '../../profile/store.ts';
 import { chooseProfile } from '../../runner/choose-profile.ts';
 import { withSavedTarget } from '../../runner/saved-target.ts';
-import { getLayout } from '../../runtimes/layout.ts';
+import { getLayout } from '../../runtimes/index.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import { readFreeBytes } from './disk.ts';
 import { describeNothing, freeSpace, readSpacePlan, type SpaceTarget } from './free-space.ts';

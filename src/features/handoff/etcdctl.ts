@@ -14,7 +14,8 @@ import type { FileBundle, RemoteFile, Transport } from '../../hosts/transport.ts
 import { LOGIN_NAME } from '../../profile/names.ts';
 import type { Profile } from '../../profile/schema.ts';
 import { reportDeclined } from '../../runner/confirm.ts';
-import { getLayout, type Layout } from '../../runtimes/layout.ts';
+import { getLayout } from '../../runtimes/index.ts';
+import type { Layout } from '../../runtimes/layout.ts';
 import { ClusterState } from '../../state/cluster.ts';
 import type { Bundle, HandoffOptions } from './check.ts';
 import { gatherFileFacts, type Install, installOnHosts, isInstalled } from './install.ts';

@@ -15,15 +15,15 @@ import { planAction } from '../../plan/action.ts';
 import { getPresentVersion } from '../../plan/archive-actions.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
 import { planJobRemovals } from '../../plan/host-jobs.ts';
-import { type OperationPlan } from '../../plan/operation.ts';
+import type { OperationPlan } from '../../plan/operation.ts';
 import { listAdopted, noteKept, stopForAdopted } from '../../plan/preflight/adopted.ts';
-import { planMoveAside, planMemberStop } from '../../plan/retire.ts';
-import { type Action } from '../../plan/types.ts';
+import { planMemberStop, planMoveAside } from '../../plan/retire.ts';
+import type { Action } from '../../plan/types.ts';
 import { formatUpgradeCommand } from '../../plan/upgrade-command.ts';
-import { type ClusterView } from '../../plan/view.ts';
-import { type ProfileHost } from '../../profile/schema.ts';
-import { getRuntime } from '../../runtimes/index.ts';
-import { getLayout, listDataFolders } from '../../runtimes/layout.ts';
+import type { ClusterView } from '../../plan/view.ts';
+import type { ProfileHost } from '../../profile/schema.ts';
+import { getLayout, getRuntime } from '../../runtimes/index.ts';
+import { listDataFolders } from '../../runtimes/layout.ts';
 
 /** As asked for by `member`; the profile has been changed accordingly. */
 export interface MemberChange {

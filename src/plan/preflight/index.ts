@@ -1,30 +1,62 @@
 /** All preflight checks, in the order of their findings. */
 
 import { groupBy } from '../../base/group.ts';
-import { type Runtime } from '../../runtimes/types.ts';
+import type { Runtime } from '../../runtimes/types.ts';
 import { checkBoot } from '../boot.ts';
-import { type PreflightFinding, flattenFindings, stop } from '../finding.ts';
+import { flattenFindings, type PreflightFinding, stop } from '../finding.ts';
 import { checkJobs } from '../host-jobs.ts';
 import { checkRotation } from '../rotation-phases.ts';
-import { checkLearners, checkUnfinishedOperations, checkUnfinishedRemoval, checkUnfinishedRestore, keepUnfinished } from '../unfinished.ts';
+import {
+  checkLearners,
+  checkUnfinishedOperations,
+  checkUnfinishedRemoval,
+  checkUnfinishedRestore,
+  keepUnfinished,
+} from '../unfinished.ts';
 import { checkClientAccess } from '../users.ts';
-import { type ClusterView } from '../view.ts';
+import type { ClusterView } from '../view.ts';
 import { checkAdopted, checkLearnerTls, checkPlainClients } from './adopted.ts';
 import { checkArchives } from './archive.ts';
 import { checkAuthority } from './authority.ts';
 import { checkJoiningHost } from './ca-holders.ts';
-import { type Check } from './check.ts';
+import type { Check } from './check.ts';
 import { checkDataDirs, checkDataDisks, checkLogs, withoutUnmountedData } from './data.ts';
 import { checkRestoreTools } from './etcdutl.ts';
 import { checkAllowedNames, checkSharedAuthority, checkSigning } from './foreign-ca.ts';
 import { checkEqualTiming, checkMachineSize, checkMemoryCgroup, checkSdCards, checkTiming } from './hardware.ts';
-import { checkConnections, checkInitSystem, checkPrivileges, checkReadAccess, checkSelinux, checkUserland } from './host.ts';
+import {
+  checkConnections,
+  checkInitSystem,
+  checkPrivileges,
+  checkReadAccess,
+  checkSelinux,
+  checkUserland,
+} from './host.ts';
 import { checkIdentity, checkMembership, checkPeerTls, checkRuntime, checkToken, checkTrust } from './identity.ts';
-import { checkCaConflict, checkKubeadmEtcd, checkKubeadmLayout, checkKubeadmMinimum, isCoveredByKubeadm } from './kubeadm.ts';
+import {
+  checkCaConflict,
+  checkKubeadmEtcd,
+  checkKubeadmLayout,
+  checkKubeadmMinimum,
+  isCoveredByKubeadm,
+} from './kubeadm.ts';
 import { checkClocks, checkDiskSpace, checkFileSystems, checkWriteAccess } from './machine.ts';
 import { checkMulticastNames, checkNameResolution, checkNamesAfterBoot } from './names.ts';
-import { checkDuplicates, checkMemberCount, checkOpenMetrics, checkOwnAddress, checkPorts, checkRoutes } from './network.ts';
-import { checkConflictingFiles, checkForeignEtcd, checkLeftoverData, checkOtherClusters, checkRunningClusters } from './occupied.ts';
+import {
+  checkDuplicates,
+  checkMemberCount,
+  checkOpenMetrics,
+  checkOwnAddress,
+  checkPorts,
+  checkRoutes,
+} from './network.ts';
+import {
+  checkConflictingFiles,
+  checkForeignEtcd,
+  checkLeftoverData,
+  checkOtherClusters,
+  checkRunningClusters,
+} from './occupied.ts';
 import { checkPackageRelease } from './package-release.ts';
 import { checkPeerSources } from './peer-source.ts';
 import { checkRelease, checkReleaseTable } from './release.ts';

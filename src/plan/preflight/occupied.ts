@@ -8,7 +8,7 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { hasOwnAuthority } from '../../profile/authority.ts';
 import { getInit } from '../../runtimes/init.ts';
-import { MANIFESTS } from '../../runtimes/layout.ts';
+import { MANIFESTS } from '../../runtimes/static-pod/layout.ts';
 import { note, stop, warn } from '../finding.ts';
 import { canStop, getServiceName, hasLeftoverData, isConflicting, isPackageDefault } from '../foreign.ts';
 import { type ClusterView, type HostView, hasTrustedCa } from '../view.ts';

@@ -7,6 +7,7 @@ import { withDisks } from '../with-disks.ts';
 import { checkKeyAccess, checkYamlFlags } from './checks.ts';
 import { computeStartChecksum, renderServiceScript, renderServiceSettings, START_CHECKSUM_VARIABLE } from './files.ts';
 import { OPENRC_INIT } from './init.ts';
+import { buildOpenrcLayout } from './layout.ts';
 import { createOpenrcManager } from './service.ts';
 
 export const OPENRC: HostRuntime = {
@@ -19,6 +20,7 @@ export const OPENRC: HostRuntime = {
   listPostWriteCommands: ({ serviceName = '' }, { enable }) => (enable ? [OPENRC_INIT.enable(serviceName)] : []),
   buildPostWriteScript: ({ serviceName }, { enable }) =>
     enable ? `rc-update -q add ${serviceName} default` : undefined,
+  buildLayout: buildOpenrcLayout,
   getServiceManager: createOpenrcManager,
 
   renderFiles({ cluster, version, settings, environment, hasRevocations }, host) {

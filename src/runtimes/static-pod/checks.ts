@@ -4,10 +4,10 @@ import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { getEtcdPackages } from '../../etcd/packages.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
-import { MANIFESTS } from '../layout.ts';
 import { SYSTEMD_INIT } from '../systemd/init.ts';
 import type { Blocker, RuntimeCheck, RuntimeHost } from '../types.ts';
 import { findRuntimeSocket, isKubernetesNode, NODE_CONFIG, RUNTIME_SOCKETS, readStaticPodPath } from './kubelet.ts';
+import { MANIFESTS } from './layout.ts';
 
 export const checkKubelet: RuntimeCheck = (hosts, profile) => {
   const { install = 'present' } = profile.etcd;

@@ -4,7 +4,7 @@ import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import { getDiskFile, readDisks } from '../../etcd/data-disk.ts';
 import { parseFlagVariables, type Setting } from '../../etcd/setting.ts';
-import { type Layout, MANIFESTS } from '../layout.ts';
+import type { Layout } from '../layout.ts';
 import { SYSTEMD_INIT } from '../systemd/init.ts';
 import { buildUnitScript, listUnitCommands } from '../systemd/post-write.ts';
 import type { FileWrite, HostRuntime, RenderedFile, RuntimeHost, WrittenFile } from '../types.ts';
@@ -18,6 +18,7 @@ import {
   renderKubeletConfig,
   renderKubeletDropIn,
 } from './kubelet.ts';
+import { buildStaticPodLayout, MANIFESTS } from './layout.ts';
 import { getEtcdImage, readStaticPod, renderStaticPod } from './manifest.ts';
 import { createKubeletManager } from './service.ts';
 
@@ -41,6 +42,7 @@ export const STATIC_POD: HostRuntime = {
   isStarted: ({ facts, layout }) => facts.files[layout.confFile] !== undefined,
   isShared: isKubernetesNode,
   listOverrides: () => [],
+  buildLayout: buildStaticPodLayout,
   getServiceManager: createKubeletManager,
 
   renderFiles(member, host) {

@@ -5,6 +5,7 @@ import { renderEnvironmentFile } from '../../etcd/render.ts';
 import { describeOwnService } from '../own-service.ts';
 import type { HostRuntime } from '../types.ts';
 import { SYSTEMD_INIT } from './init.ts';
+import { buildSystemdLayout } from './layout.ts';
 import { buildUnitScript, listUnitCommands } from './post-write.ts';
 import { createSystemdManager } from './service.ts';
 import { renderUnit } from './unit.ts';
@@ -20,6 +21,7 @@ export const SYSTEMD: HostRuntime = {
   readConfiguration: (text) => ({ variables: parseEnvironmentFile(text) }),
   listOverrides: ({ service }) => (service?.fragment ?? '').split(' ').filter((path) => DROP_IN.test(path)),
   planRemoval: ({ layout }) => ({ steps: [], files: [layout.unitFile] }),
+  buildLayout: buildSystemdLayout,
   getServiceManager: ({ serviceName }) => createSystemdManager(`${serviceName}.service`),
 
   renderFiles({ cluster, settings, environment }, { layout, binary, disks }) {

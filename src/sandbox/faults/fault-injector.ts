@@ -14,14 +14,9 @@ import { listMembers, type Member } from '../../etcd/members.ts';
 import { toVariableName } from '../../etcd/setting.ts';
 import type { Anchor, TlsCredentials } from '../../pki/types.ts';
 import type { Profile } from '../../profile/schema.ts';
-import {
-  ARGUMENTS_FILE,
-  type Embedded,
-  getLayout,
-  type Layout,
-  type PairPaths,
-  PID_FILE,
-} from '../../runtimes/layout.ts';
+import { ARGUMENTS_FILE, PID_FILE } from '../../runtimes/embedded.ts';
+import { getLayout } from '../../runtimes/index.ts';
+import type { Embedded, Layout, PairPaths } from '../../runtimes/layout.ts';
 import { type ClusterState, readClientCredentials } from '../../state/cluster.ts';
 import type { EmbeddedService } from '../supervisor.ts';
 import { type CertificateShape, type IssuedCertificate, issueCertificate, openSigner } from './certificates.ts';

@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { quote, quoteAll } from '../../../base/quote.ts';
 import { quoteForPowerShell } from '../../../base/system.ts';
 import { compareVersions } from '../../../etcd/versions.ts';
-import type { ClientFiles, HandoffInput, Rendered } from '../../../profile/handoffs.ts';
+import { type ClientFiles, type HandoffInput, type Rendered } from '../../../profile/handoffs.ts';
 import { getLayout } from '../../../runtimes/layout.ts';
 
 export function renderEtcdctl(input: HandoffInput<'etcdctl'>): Rendered {

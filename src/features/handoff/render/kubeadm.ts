@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { t } from '../../../base/language.ts';
 import { compareVersions, KUBEADM_MINIMUM } from '../../../etcd/versions.ts';
-import type { HandoffInput, Rendered } from '../../../profile/handoffs.ts';
+import { type HandoffInput, type Rendered } from '../../../profile/handoffs.ts';
 import { getLayout, type Layout, MANIFESTS } from '../../../runtimes/layout.ts';
 import { getInstallPlace, listFileNotes } from './places.ts';
 

@@ -8,7 +8,7 @@ import { runScript } from '../../../engine/apply/run-on.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
 import type { RestoreRecord, RevokedCertificate } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';
-import { getLayout } from '../../../runtimes/layout.ts';
+import { getLayout } from '../../../runtimes/index.ts';
 import { formatBytes } from '../../../terminal/units.ts';
 import { readFileParts, type SnapshotFile } from '../file/read.ts';
 import PLACE_DATA from './place-data.sh';

@@ -11,7 +11,7 @@ import { renderStarter } from '../../../plan/host-timers.ts';
 import { type CopySettings, describeSshLogin, getRepository, parseCopyPlace } from '../../../profile/copies-schema.ts';
 import type { Profile } from '../../../profile/schema.ts';
 import { getSnapshotFolder, getSnapshotInterval, type SnapshotSettings } from '../../../profile/snapshots-schema.ts';
-import { getLayout } from '../../../runtimes/layout.ts';
+import { getLayout } from '../../../runtimes/index.ts';
 import { COPY_FILE, knowsCopySecrets } from '../copies/plan.ts';
 import { COPY_SCRIPT } from '../copies/scripts.ts';
 import { SAVE_SCRIPT } from './plan.ts';

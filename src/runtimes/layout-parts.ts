@@ -1,0 +1,72 @@
+/** Parts that the runtimes build their layouts from: owners, data folders and certificate paths. */
+import { posix } from 'node:path';
+import type { LeafRole } from '../pki/types.ts';
+import type { Profile } from '../profile/schema.ts';
+import type { FolderSpec, Layout, Ownership } from './layout.ts';
+
+export const ETCD = { owner: 'etcd', group: 'etcd' };
+export const ROOT = { owner: 'root', group: 'root' };
+
+export const getDataPaths = ({ etcd: { dataDir, walDir } }: Profile): Pick<Layout, 'dataDir' | 'walDir'> => ({
+  dataDir,
+  ...(walDir !== undefined && { walDir }),
+});
+
+/** CIS 1.1.11 and 1.1.12. @param log owner of a separate log: etcd makes its folder again at the first start */
+export const listDataFolderSpecs = (
+  { etcd: { dataDir, walDir } }: Profile,
+  log: Partial<Ownership> = ETCD,
+): FolderSpec[] => [
+  { path: dataDir, mode: 0o700, ...ETCD },
+  ...(walDir === undefined ? [] : [{ path: walDir, mode: 0o700, ...log }]),
+];
+
+type CertificateLayout = Omit<Layout, 'kind' | 'confFile' | 'conf' | 'dataDir' | 'revocations'>;
+
+/** Every file belongs to the user etcd. */
+export function buildPlainCertificateLayout(profile: Profile): CertificateLayout {
+  const { directory } = profile.certificates;
+  const folder = { path: directory, mode: 0o750, owner: 'root', group: 'etcd' };
+  const file = { mode: 0o400, ...ETCD };
+  return {
+    naming: 'plain',
+    certificateRoot: directory,
+    versionedFolder: folder,
+    ...getCertificatePaths(profile, directory),
+    certificateFile: file,
+    keyFile: file,
+    folders: [folder],
+  };
+}
+
+/** kubeadm's names and paths (its constants.go); owners and modes by the CIS Kubernetes Benchmark, 1.1.19 to 21. */
+export function buildKubeadmCertificateLayout(profile: Profile): CertificateLayout {
+  const { directory } = profile.certificates;
+  const at = (name: string) => posix.join(directory, name);
+  const pair = (name: string) => ({ cert: at(`${name}.crt`), key: at(`${name}.key`) });
+  const folder = (path: string) => ({ path, mode: 0o755, ...ROOT, shared: true as const });
+  return {
+    naming: 'kubeadm',
+    certificateRoot: directory,
+    certificates: {
+      server: pair('etcd/server'),
+      peer: pair('etcd/peer'),
+      client: pair('etcd/healthcheck-client'),
+      apiserver: pair('apiserver-etcd-client'),
+    },
+    trust: { client: at('etcd/ca.crt'), peer: at(profile.ca.peers === 'same' ? 'etcd/ca.crt' : 'etcd/peer-ca.crt') },
+    // kube-apiserver, the kubelet and etcd read them as root, or by a capability.
+    certificateFile: { mode: 0o600, ...ROOT },
+    keyFile: { mode: 0o600, ...ROOT },
+    folders: [folder(directory), folder(at('etcd'))],
+  };
+}
+
+export function getCertificatePaths(profile: Profile, folder: string): Pick<Layout, 'certificates' | 'trust'> {
+  const at = (name: string) => posix.join(folder, name);
+  const pair = (role: LeafRole) => ({ cert: at(`${role}.pem`), key: at(`${role}-key.pem`) });
+  return {
+    certificates: { server: pair('server'), peer: pair('peer'), client: pair('client') },
+    trust: { client: at('ca.pem'), peer: at(profile.ca.peers === 'same' ? 'ca.pem' : 'peer-ca.pem') },
+  };
+}

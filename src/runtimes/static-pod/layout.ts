@@ -1,0 +1,38 @@
+/** Where the files of a static pod and its kubelet are. */
+import { posix } from 'node:path';
+import type { Profile } from '../../profile/schema.ts';
+import { getBackupRoot, type Layout } from '../layout.ts';
+import { buildKubeadmCertificateLayout, getDataPaths, listDataFolderSpecs, ROOT } from '../layout-parts.ts';
+
+/** kubeadm's folder for static pods. The kubelet starts every file in it that is no dot file. */
+export const MANIFESTS = '/etc/kubernetes/manifests';
+/** Files for the kubelet that it must not start, and systemd must not read as a drop-in. */
+const BESIDE = '/etc/kubernetes/etcd-wizard';
+
+export function buildStaticPodLayout(profile: Profile): Layout {
+  const { folders, ...certificates } = buildKubeadmCertificateLayout(profile);
+  return {
+    kind: 'static-pod',
+    serviceName: 'kubelet',
+    confFile: posix.join(MANIFESTS, 'etcd.yaml'),
+    conf: { mode: 0o600, ...ROOT },
+    waitingFile: posix.join(BESIDE, 'etcd.yaml'),
+    kubelet: {
+      configFile: posix.join(BESIDE, 'kubelet.yaml'),
+      dropIn: '/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf',
+      file: { mode: 0o644, ...ROOT },
+    },
+    // In the folder that the pod mounts.
+    revocations: posix.join(profile.certificates.directory, 'etcd/revoked.crl'),
+    ...certificates,
+    folders: [
+      { path: MANIFESTS, mode: 0o755, ...ROOT, shared: true },
+      { path: BESIDE, mode: 0o700, ...ROOT },
+      ...folders,
+      // The container runs as root and can still read it.
+      ...listDataFolderSpecs(profile, {}),
+    ],
+    ...getDataPaths(profile),
+    backupRoot: getBackupRoot(profile),
+  };
+}
