@@ -24,9 +24,9 @@ import { beginOperation, endOperations, listOwnRequests } from './journal.ts';
 import { withLocks } from './locks.ts';
 import type { ApplyContext, ConvergeOptions } from './options.ts';
 import { createPlanner, type PlanNow } from './planner.ts';
-import { requireMemberAccess, verifyRun } from './prove.ts';
 import { readChangedHosts, recordHealthy } from './record-healthy.ts';
-import { canCompletePhase } from './rotation.ts';
+import { canCompletePhase } from './verify/rotation.ts';
+import { requireMemberAccess, verifyRun } from './verify/run.ts';
 
 export interface ConvergeResult {
   outcome: 'healthy' | 'removed' | 'nothing-to-do' | 'declined';

@@ -5,7 +5,7 @@
 import { t } from '../base/language.ts';
 import { planAction } from './action.ts';
 import { listTrustFiles } from './adopted.ts';
-import { hasOldTrust } from './files.ts';
+import { hasOldTrust } from './file-changes.ts';
 import { buildFilesAction } from './host-actions.ts';
 import { joinPem } from './rotation.ts';
 import type { Action, FileChange } from './types.ts';

@@ -11,7 +11,7 @@ import { getInit } from '../runtimes/init.ts';
 import { listDataFolders } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import type { AdoptedMember, ControllerState } from './controller-state.ts';
-import { describeServiceStop, planMoveAside } from './retire.ts';
+import { describeServiceStop, planMoveAside } from './stop-member.ts';
 import type { Action } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 

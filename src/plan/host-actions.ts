@@ -8,13 +8,13 @@ import { listDataFolders } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
 import { planConversion } from './adopted.ts';
 import { findVersionChange, planArchiveTransfer, planProgramSwitch, planReturnToPackage } from './archive-actions.ts';
-import { type HostFiles, planHostFiles } from './files.ts';
-import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign.ts';
+import { type HostFiles, planHostFiles } from './file-changes.ts';
+import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign-etcd.ts';
 import { planJobs } from './host-packages.ts';
 import type { OperationPlan } from './operation.ts';
-import { listWrittenFiles } from './restart.ts';
-import { describeServiceStop, planMemberStop, planMoveAside } from './retire.ts';
+import { listWrittenFiles } from './restart-reasons.ts';
 import { findSlowestRoute } from './round-trip.ts';
+import { describeServiceStop, planMemberStop, planMoveAside } from './stop-member.ts';
 import type { Action, FileChange } from './types.ts';
 import { type ClusterView, type HostView, isRunning } from './view.ts';
 

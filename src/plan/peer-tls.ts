@@ -17,7 +17,7 @@ import type { Findings } from './finding.ts';
 import { note } from './finding.ts';
 import { buildFilesAction } from './host-actions.ts';
 import type { PlanInput } from './input.ts';
-import { renderMemberFiles } from './texts.ts';
+import { renderMemberFiles } from './member-files.ts';
 import type { Action, FileChange } from './types.ts';
 import type { ClusterView, HostView } from './view.ts';
 

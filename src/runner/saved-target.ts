@@ -1,5 +1,5 @@
 import { quoteAll } from '../base/quote.ts';
-import { requireMemberAccess } from '../engine/prove.ts';
+import { requireMemberAccess } from '../engine/verify/run.ts';
 import { listMembers } from '../etcd/members.ts';
 import type { CommandIo } from '../frontends/io.ts';
 import { getQuota } from '../health/database-size.ts';

@@ -1,8 +1,8 @@
 /** Programs that will use the cluster, and the client certificates they need. */
 import { t } from '../base/language.ts';
 import { OWN_CLIENT } from '../profile/handoffs.ts';
-import { type Answers, type Choice, type Consumer } from './types.ts';
 import { usesStaticPods } from '../profile/kubeadm.ts';
+import type { Answers, Choice, Consumer } from './types.ts';
 
 export const CONSUMERS: readonly Consumer[] = ['etcdctl', 'kubeadm', 'k3s', 'prometheus', 'patroni'];
 

@@ -1,8 +1,8 @@
 /** Whether members accept and refuse the client certificates that they should, after a phase of a change of CAs or a revocation. */
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ConvergeOptions } from '../../src/engine/options.ts';
-import { verifyRevocation } from '../../src/engine/revocation.ts';
-import { verifyPhase } from '../../src/engine/rotation.ts';
+import { verifyRevocation } from '../../src/engine/verify/revocation.ts';
+import { verifyPhase } from '../../src/engine/verify/rotation.ts';
 import { inspectCertificate } from '../../src/pki/certificate.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';
 import { profileOf } from '../etcd/fixtures.ts';

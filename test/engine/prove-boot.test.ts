@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { verifyBoot } from '../../src/engine/prove-boot.ts';
+import { verifyBoot } from '../../src/engine/verify/boot.ts';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
 import { ClusterState } from '../../src/state/cluster.ts';

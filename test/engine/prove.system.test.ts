@@ -1,7 +1,7 @@
 /** The final verification of a run, against real members that are still starting. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type ConvergeOptions, REPLAY } from '../../src/engine/options.ts';
-import { verifyRun } from '../../src/engine/prove.ts';
+import { verifyRun } from '../../src/engine/verify/run.ts';
 import { waitForQuorum } from '../../src/health/wait.ts';
 import type { Profile } from '../../src/profile/schema.ts';
 import { profileOf } from '../etcd/fixtures.ts';

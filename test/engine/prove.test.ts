@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ConvergeOptions } from '../../src/engine/options.ts';
-import { verifyRun } from '../../src/engine/prove.ts';
+import { verifyRun } from '../../src/engine/verify/run.ts';
 import { Link } from '../../src/health/link.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';

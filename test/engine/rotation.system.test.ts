@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { type Operation, REPLAY } from '../../src/engine/options.ts';
-import { verifyPhase } from '../../src/engine/rotation.ts';
+import { verifyPhase } from '../../src/engine/verify/rotation.ts';
 import { beginPhase, getNextStep, type RotationStep } from '../../src/features/certs/rotate-ca/phases.ts';
 import { createCa } from '../../src/pki/ca.ts';
 import type { IssuedLeaf } from '../../src/pki/types.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import { mergePromptErrors, toUnreachableHost } from '../../src/engine/host-errors.ts';
-import { formatSummary } from '../../src/engine/summary.ts';
+import { formatSummary } from '../../src/engine/verify/summary.ts';
 import type { Proof } from '../../src/health/verify-cluster.ts';
 import type { Profile } from '../../src/profile/schema.ts';
 

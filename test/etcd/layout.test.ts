@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { profileOf } from './fixtures.ts';
 import { RUNTIMES } from './written.ts';
-import { getLayout, listPossibleLayouts } from '../../src/runtimes/index.ts';
 
 const HOST = { name: 'pi1' };
 const withOctalModes = (key: string, value: unknown) => (key === 'mode' ? Number(value).toString(8) : value);

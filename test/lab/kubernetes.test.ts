@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { renderKubeadmcfg } from '../../src/features/handoff/render/kubeadmcfg.ts';
+import { getLayout } from '../../src/runtimes/index.ts';
 import { buildMemberSettings } from '../../src/runtimes/settings.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { findKubernetes } from '../setup/kubernetes.ts';
 import { waitFor } from '../setup/process.ts';
 import { Lab } from './lab.ts';
-import { getLayout } from '../../src/runtimes/index.ts';
 
 const programs = await findKubernetes();
 const MANIFESTS = '/etc/kubernetes/manifests';

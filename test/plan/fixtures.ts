@@ -168,7 +168,10 @@ export function healthyWorld(changes: Record<string, unknown> = {}): World {
   const built = healthyWorlds.get(key) ?? buildHealthyWorld(changes);
   healthyWorlds.set(key, built);
   const { facts, state, observed } = built.input;
-  return { serial: built.serial, input: { ...newWorld(changes).input, ...structuredClone({ facts, state, observed }) } };
+  return {
+    serial: built.serial,
+    input: { ...newWorld(changes).input, ...structuredClone({ facts, state, observed }) },
+  };
 }
 
 function buildHealthyWorld(changes: Record<string, unknown>): World {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { EtcdProcess } from '../../src/base/facts.ts';
-import { getServiceName } from '../../src/plan/foreign.ts';
+import { getServiceName } from '../../src/plan/foreign-etcd.ts';
 
 const inService = (service: string | undefined): EtcdProcess => ({
   pid: 900,

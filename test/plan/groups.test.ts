@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { warn } from '../../src/plan/finding.ts';
-import { formatAccepted, selectFindings, groupSimilarActions } from '../../src/plan/groups.ts';
+import { formatAccepted, selectFindings } from '../../src/plan/groups.ts';
 
 it('findings that differ only in their host are one, and accepted ones are counted', () => {
   const slow = (host: string, disk: string) => warn('slow', [host], { what: `${host} has a slow ${disk}.`, why: '' });

@@ -12,7 +12,7 @@ import { findEtcdSource } from '../../etcd/packages.ts';
 import type { CommandIo } from '../../frontends/io.ts';
 import { getRootAccessCommand } from '../../hosts/service-commands.ts';
 import type { ConnectQuestions } from '../../hosts/transport.ts';
-import { isPackageDefault } from '../../plan/foreign.ts';
+import { isPackageDefault } from '../../plan/foreign-etcd.ts';
 import { getClockCommands } from '../../plan/preflight/time-service.ts';
 import { hostSchema, type ProfileFile } from '../../profile/schema.ts';
 import { buildConnectOptions } from '../../runner/connect-options.ts';

@@ -1,11 +1,11 @@
 /** Members that a printed member list has, beside those whose settings a text shows. */
 
+import { INIT_NAMES } from '../../base/facts.ts';
 import { findListed } from '../../etcd/members.ts';
-import { type DialEvidence, type Evidence, type Manager, type MemberEvidence } from '../evidence.ts';
+import type { DialEvidence, Evidence, Manager, MemberEvidence } from '../evidence.ts';
 import { parseUrl } from '../queries.ts';
 import { isSameUrl, listFacts } from './later.ts';
-import { type Printed } from './types.ts';
-import { INIT_NAMES } from '../../base/facts.ts';
+import type { Printed } from './types.ts';
 
 export function addListedMembers(shown: readonly MemberEvidence[], printed: readonly Printed[]): MemberEvidence[] {
   // Several lists may be of several clusters; a later one may be that of the same cluster after a change.

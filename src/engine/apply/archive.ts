@@ -10,7 +10,7 @@ import type { ApplyContext } from '../options.ts';
 import SEND_SCRIPT from './archive-send.sh';
 import switchTemplate from './archive-switch.sh';
 import { getBackupFolder } from './context.ts';
-import { runScript } from './run-on.ts';
+import { runScript } from './run-script.ts';
 
 /**
  * Arguments: the folder of all versions, the version's name in it, the folder of the links, the backup folder, then the paths

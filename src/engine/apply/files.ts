@@ -14,7 +14,7 @@ import type { ApplyContext } from '../options.ts';
 import { getBackupFolder, getTransport } from './context.ts';
 import CORRECT_MODES from './correct-modes.sh';
 import { buildPostWriteScript } from './post-write.ts';
-import { runScript } from './run-on.ts';
+import { runScript } from './run-script.ts';
 
 type FilesAction = ActionOf<'files'>;
 

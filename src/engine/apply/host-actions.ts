@@ -12,7 +12,7 @@ import { getBackupFolder, getTransport } from './context.ts';
 import ENSURE_USER from './ensure-user.sh';
 import MOVE_ASIDE from './move-aside.sh';
 import { removePackages } from './package.ts';
-import { runScript } from './run-on.ts';
+import { runScript } from './run-script.ts';
 
 /** Moving to another file system copies everything: gigabytes, possibly to an SD card. */
 export const MOVE_MS = 30 * 60_000;

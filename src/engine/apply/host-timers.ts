@@ -3,7 +3,7 @@ import { putBundle } from '../../hosts/bundle.ts';
 import type { RemoteFile, Transport } from '../../hosts/transport.ts';
 import type { ApplyContext } from '../options.ts';
 import { getTransport } from './context.ts';
-import { runScript } from './run-on.ts';
+import { runScript } from './run-script.ts';
 
 export const ROOT = { owner: 'root', group: 'root' };
 

@@ -14,7 +14,7 @@ import APK from './package-apk.sh';
 import APT from './package-apt.sh';
 import DNF from './package-dnf.sh';
 import holdTemplate from './package-hold.sh';
-import { runScript } from './run-on.ts';
+import { runScript } from './run-script.ts';
 
 /**
  * Keeps the package from starting its default member, and a preset from enabling it at boot: by a runtime mask, which ends with a

@@ -1,5 +1,5 @@
 /** Builds the script that runs after a host's files are written, in the same round trip. */
-import { listWrittenFiles } from '../../plan/restart.ts';
+import { listWrittenFiles } from '../../plan/restart-reasons.ts';
 import type { ActionOf } from '../../plan/types.ts';
 import { getRuntime } from '../../runtimes/index.ts';
 import type { Layout } from '../../runtimes/layout.ts';

@@ -14,7 +14,7 @@ import CHECK_MOVE from './check-move.sh';
 import { getTransport } from './context.ts';
 import { MOVE_MS } from './host-actions.ts';
 import MOVE_BACK from './move-back.sh';
-import { runScript } from './run-on.ts';
+import { runScript } from './run-script.ts';
 import { splitLines } from './script-output.ts';
 
 type TakeOver = ActionOf<'stop-foreign' | 'move-aside'>;

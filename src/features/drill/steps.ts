@@ -6,22 +6,22 @@ import { t } from '../../base/language.ts';
 import { unlessAborted } from '../../base/parallel.ts';
 import { CONTROLLER, getTransport } from '../../engine/apply/context.ts';
 import { findServiceManager } from '../../engine/apply/member-service.ts';
-import { runScript } from '../../engine/apply/run-on.ts';
+import { runScript } from '../../engine/apply/run-script.ts';
 import { splitLines } from '../../engine/apply/script-output.ts';
 import { assertQuorumWithout, getHealthTarget, startMember, waitForMembers } from '../../engine/apply/start.ts';
-import { type ApplyContext } from '../../engine/options.ts';
+import type { ApplyContext } from '../../engine/options.ts';
 import { RENEWAL } from '../../etcd/host-timers.ts';
 import { compareHashes, type KeysHash, parseSnapshotName } from '../../etcd/snapshot-file.ts';
-import { type EndpointClient } from '../../etcd-client/endpoint.ts';
+import type { EndpointClient } from '../../etcd-client/endpoint.ts';
 import { EndpointError } from '../../etcd-client/failure.ts';
 import { withLinks } from '../../health/wait.ts';
 import { listLeafSpecs } from '../../plan/leaves.ts';
-import { type ActionOf } from '../../plan/types.ts';
+import type { ActionOf } from '../../plan/types.ts';
+import { getLayout } from '../../runtimes/index.ts';
 import { readHash, restoreAside } from '../snapshots/file/check.ts';
 import { SAVE_SCRIPT } from '../snapshots/schedule/plan.ts';
-import { type Writes, writeMeanwhile } from './writing-client.ts';
-import { getLayout } from '../../runtimes/index.ts';
 import PAUSE_MEMBER from './pause-member.sh';
+import { type Writes, writeMeanwhile } from './writing-client.ts';
 
 declare module '../../plan/events.ts' {
   interface FeatureEvents {

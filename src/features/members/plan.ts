@@ -17,7 +17,7 @@ import { type Findings, flattenFindings, note, stop, warn } from '../../plan/fin
 import { planJobRemovals } from '../../plan/host-jobs.ts';
 import type { OperationPlan } from '../../plan/operation.ts';
 import { listAdopted, noteKept, stopForAdopted } from '../../plan/preflight/adopted.ts';
-import { planMemberStop, planMoveAside } from '../../plan/retire.ts';
+import { planMemberStop, planMoveAside } from '../../plan/stop-member.ts';
 import type { Action } from '../../plan/types.ts';
 import { formatUpgradeCommand } from '../../plan/upgrade-command.ts';
 import type { ClusterView } from '../../plan/view.ts';

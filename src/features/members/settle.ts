@@ -6,7 +6,7 @@ import { t } from '../../base/language.ts';
 import { quote } from '../../base/quote.ts';
 import { observeMembers } from '../../engine/gather.ts';
 import type { ConvergeOptions } from '../../engine/options.ts';
-import { requireMemberAccess } from '../../engine/prove.ts';
+import { requireMemberAccess } from '../../engine/verify/run.ts';
 import { type EtcdMember, findListed, formatMemberId, getQuorum, listMembers } from '../../etcd/members.ts';
 import type { Transport } from '../../hosts/transport.ts';
 import type { ObservedCluster } from '../../plan/input.ts';

@@ -3,7 +3,7 @@
 import { t } from '../../base/language.ts';
 import { getTransport } from '../../engine/apply/context.ts';
 import { changeMembership } from '../../engine/apply/members.ts';
-import { runScript } from '../../engine/apply/run-on.ts';
+import { runScript } from '../../engine/apply/run-script.ts';
 import { getHealthTarget } from '../../engine/apply/start.ts';
 import type { ApplyContext, Operation } from '../../engine/options.ts';
 import { findListed } from '../../etcd/members.ts';

@@ -9,7 +9,7 @@ import { planAction } from '../../plan/action.ts';
 import { type Findings, flattenFindings, note, stop, warn } from '../../plan/finding.ts';
 import { planJobRemovals } from '../../plan/host-jobs.ts';
 import { checkPrivileges, checkReadAccess } from '../../plan/preflight/host.ts';
-import { planMemberStop, planMoveAside } from '../../plan/retire.ts';
+import { planMemberStop, planMoveAside } from '../../plan/stop-member.ts';
 import type { Action, Plan } from '../../plan/types.ts';
 import type { ClusterView, HostView } from '../../plan/view.ts';
 import { findInit } from '../../runtimes/init.ts';

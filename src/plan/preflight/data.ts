@@ -8,7 +8,7 @@ import { getQuorum } from '../../etcd/members.ts';
 import { toRootCommands } from '../../hosts/service-commands.ts';
 import { getInit } from '../../runtimes/init.ts';
 import { type PreflightFinding, stop } from '../finding.ts';
-import { hasLeftoverData } from '../foreign.ts';
+import { hasLeftoverData } from '../foreign-etcd.ts';
 import { isServing } from '../input.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import { isKnownCluster } from '../view.ts';

@@ -12,7 +12,7 @@ import { toHttps } from '../../etcd/peer-tls.ts';
 import { readProcessSettings } from '../../etcd/setting.ts';
 import { canServeWithoutTls } from '../adopted.ts';
 import { stop } from '../finding.ts';
-import { getServiceName } from '../foreign.ts';
+import { getServiceName } from '../foreign-etcd.ts';
 import type { ObservedCluster } from '../input.ts';
 import { canChangePeerUrls } from '../peer-tls.ts';
 import type { HostView } from '../view.ts';

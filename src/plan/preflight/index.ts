@@ -22,7 +22,7 @@ import { checkJoiningHost } from './ca-holders.ts';
 import type { Check } from './check.ts';
 import { checkDataDirs, checkDataDisks, checkLogs, withoutUnmountedData } from './data.ts';
 import { checkRestoreTools } from './etcdutl.ts';
-import { checkAllowedNames, checkSharedAuthority, checkSigning } from './foreign-ca.ts';
+import { checkAllowedNames, checkSharedAuthority, checkSigning } from './external-ca.ts';
 import { checkEqualTiming, checkMachineSize, checkMemoryCgroup, checkSdCards, checkTiming } from './hardware.ts';
 import {
   checkConnections,

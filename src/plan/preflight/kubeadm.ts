@@ -10,7 +10,7 @@ import { compareVersions, KUBEADM_MINIMUM } from '../../etcd/versions.ts';
 import { listConsumerKinds } from '../../profile/consumers.ts';
 import type { PreflightFinding } from '../finding.ts';
 import { note, stop, warn } from '../finding.ts';
-import { getServiceName } from '../foreign.ts';
+import { getServiceName } from '../foreign-etcd.ts';
 import type { ClusterView, HostView } from '../view.ts';
 import type { Check } from './check.ts';
 

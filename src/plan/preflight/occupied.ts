@@ -10,7 +10,7 @@ import { hasOwnAuthority } from '../../profile/authority.ts';
 import { getInit } from '../../runtimes/init.ts';
 import { MANIFESTS } from '../../runtimes/static-pod/layout.ts';
 import { note, stop, warn } from '../finding.ts';
-import { canStop, getServiceName, hasLeftoverData, isConflicting, isPackageDefault } from '../foreign.ts';
+import { canStop, getServiceName, hasLeftoverData, isConflicting, isPackageDefault } from '../foreign-etcd.ts';
 import { type ClusterView, type HostView, hasTrustedCa } from '../view.ts';
 import type { Check } from './check.ts';
 

@@ -2,13 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { WizardError } from '../../../src/base/errors.ts';
 import { putFiles } from '../../../src/engine/apply/files.ts';
-import { type ApplyContext } from '../../../src/engine/options.ts';
-import { type ActionOf, type Content, type FileChange } from '../../../src/plan/types.ts';
+import type { ApplyContext } from '../../../src/engine/options.ts';
+import BOOT from '../../../src/hosts/scripts/boot.sh';
+import type { ActionOf, Content, FileChange } from '../../../src/plan/types.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 import { formatOutcome, settle } from '../outcome.ts';
-import { getLayout } from '../../../src/runtimes/index.ts';
-import BOOT from '../../../src/hosts/scripts/boot.sh';
 
 type Files = Partial<ActionOf<'files'>>;
 const profile = profileOf();

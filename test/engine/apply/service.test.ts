@@ -2,10 +2,10 @@
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { createServiceControl } from '../../../src/engine/apply/service.ts';
-import { type ServiceManager } from '../../../src/runtimes/types.ts';
-import { fakeTransport } from '../../support/fake-transport.ts';
 import { createOpenrcManager } from '../../../src/runtimes/openrc/service.ts';
 import { createSystemdManager } from '../../../src/runtimes/systemd/service.ts';
+import type { ServiceManager } from '../../../src/runtimes/types.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 interface Answer {
   code?: number;

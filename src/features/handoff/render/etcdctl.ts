@@ -4,8 +4,8 @@ import { t } from '../../../base/language.ts';
 import { quote, quoteAll } from '../../../base/quote.ts';
 import { quoteForPowerShell } from '../../../base/system.ts';
 import { compareVersions } from '../../../etcd/versions.ts';
-import { type ClientFiles, type HandoffInput, type Rendered } from '../../../profile/handoffs.ts';
-import { getLayout } from '../../../runtimes/layout.ts';
+import type { ClientFiles, HandoffInput, Rendered } from '../../../profile/handoffs.ts';
+import { getLayout } from '../../../runtimes/index.ts';
 
 export function renderEtcdctl(input: HandoffInput<'etcdctl'>): Rendered {
   const { profile, profileArg, format, files } = input;

@@ -4,8 +4,10 @@ import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { t } from '../../../base/language.ts';
 import { compareVersions, KUBEADM_MINIMUM } from '../../../etcd/versions.ts';
-import { type HandoffInput, type Rendered } from '../../../profile/handoffs.ts';
-import { getLayout, type Layout, MANIFESTS } from '../../../runtimes/layout.ts';
+import type { HandoffInput, Rendered } from '../../../profile/handoffs.ts';
+import { getLayout } from '../../../runtimes/index.ts';
+import type { Layout } from '../../../runtimes/layout.ts';
+import { MANIFESTS } from '../../../runtimes/static-pod/layout.ts';
 import { getInstallPlace, listFileNotes } from './places.ts';
 
 const MANIFEST = posix.join(MANIFESTS, 'etcd.yaml');

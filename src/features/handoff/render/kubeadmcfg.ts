@@ -6,8 +6,8 @@ import { isIP } from 'node:net';
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { buildKubeadmSettings } from '../../../etcd/kubeadm-settings.ts';
-import { type Profile } from '../../../profile/schema.ts';
-import { getLayout } from '../../../runtimes/layout.ts';
+import type { Profile } from '../../../profile/schema.ts';
+import { getLayout } from '../../../runtimes/index.ts';
 import { buildMemberSettings } from '../../../runtimes/settings.ts';
 import { getEtcdImage } from '../../../runtimes/static-pod/manifest.ts';
 

@@ -4,7 +4,7 @@ import { t } from '../../../base/language.ts';
 import { quote } from '../../../base/quote.ts';
 import { getTransport } from '../../../engine/apply/context.ts';
 import { MOVE_MS } from '../../../engine/apply/host-actions.ts';
-import { runScript } from '../../../engine/apply/run-on.ts';
+import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, ConvergeOptions, Operation } from '../../../engine/options.ts';
 import type { RestoreRecord, RevokedCertificate } from '../../../plan/controller-state.ts';
 import type { ActionOf, Plan } from '../../../plan/types.ts';

@@ -1,6 +1,6 @@
 /** Reads the revoked certificates that a snapshot carries. */
 
-import { REVOKED_KEY } from '../../../engine/revocation.ts';
+import { REVOKED_KEY } from '../../../engine/verify/revocation.ts';
 import type { RevokedCertificate } from '../../../plan/controller-state.ts';
 import { revokedCertificates } from '../../../state/packed-files.ts';
 import { SnapshotKeys } from '../keys/snapshot-keys.ts';

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { WizardError } from '../../../base/errors.ts';
 import { t } from '../../../base/language.ts';
 import { findOnHosts, ROOT, setUpTimer } from '../../../engine/apply/host-timers.ts';
-import { runScript } from '../../../engine/apply/run-on.ts';
+import { runScript } from '../../../engine/apply/run-script.ts';
 import type { ApplyContext, HostJob } from '../../../engine/options.ts';
 import type { CopySecrets } from '../../../etcd/host-timers.ts';
 import { COPIES, SNAPSHOTS } from '../../../etcd/host-timers.ts';

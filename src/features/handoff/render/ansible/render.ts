@@ -4,17 +4,16 @@ import { Document, Scalar, visit } from 'yaml';
 import { formatMode } from '../../../../base/file-mode.ts';
 import { groupBy } from '../../../../base/group.ts';
 import { quote } from '../../../../base/quote.ts';
-import { type Anchor, type LeafSpec } from '../../../../pki/types.ts';
+import type { Anchor, LeafSpec } from '../../../../pki/types.ts';
 import { checkHostCertificates } from '../../../../plan/certificates.ts';
+import { renderMemberFiles } from '../../../../plan/member-files.ts';
 import { getRevocations } from '../../../../plan/revocation.ts';
-import { renderHostTexts } from '../../../../plan/texts.ts';
-import { type ClusterView, type HostView } from '../../../../plan/view.ts';
-import { type KeyAlgorithm, type ProfileHost } from '../../../../profile/schema.ts';
-import { type Layout } from '../../../../runtimes/layout.ts';
+import type { ClusterView, HostView } from '../../../../plan/view.ts';
+import type { KeyAlgorithm, ProfileHost } from '../../../../profile/schema.ts';
+import type { Layout } from '../../../../runtimes/layout.ts';
 import { CONFIGURATION, HANDLERS, PLAYBOOK, RENEWAL, RENEWAL_TASKS, renderTasks } from './plays.ts';
 import { renderReadme } from './readme.ts';
 import { createTemplate, hasJinja } from './template.ts';
-import { renderMemberFiles } from '../../plan/texts.ts';
 
 /** Files of a CA on this machine. */
 export type CaPaths = Partial<Record<Anchor, { certificate: string; key: string }>>;

@@ -4,7 +4,7 @@ import { formatSome } from '../base/format.ts';
 import { t } from '../base/language.ts';
 import { withoutDiskSettings } from '../etcd/data-disk.ts';
 import type { WrittenFile } from '../runtimes/types.ts';
-import type { MemberFiles } from './texts.ts';
+import type { MemberFiles } from './member-files.ts';
 import type { FileChange } from './types.ts';
 import type { HostView } from './view.ts';
 

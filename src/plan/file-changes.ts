@@ -10,12 +10,12 @@ import { type FolderSpec, getPairPaths, type Ownership } from '../runtimes/layou
 import type { RenderedFile } from '../runtimes/types.ts';
 import { listProgramChanges } from './archive-actions.ts';
 import { checkHostCertificates, type DueLeaf, isDue } from './certificates.ts';
-import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign.ts';
+import { canStop, getServiceName, listConflictingFolders, mustStopFormerMember } from './foreign-etcd.ts';
+import { renderMemberFiles } from './member-files.ts';
 import { listExpiredKeys } from './replaced-keys.ts';
 import { getPair, getPendingKeyPath, hasExternalCa } from './requests.ts';
-import { changesDisksOnly, listRestartReasons } from './restart.ts';
+import { changesDisksOnly, listRestartReasons } from './restart-reasons.ts';
 import { planRevocationList } from './revocation.ts';
-import { renderMemberFiles } from './texts.ts';
 import type { Content, FileChange } from './types.ts';
 import { type ClusterView, type HostView, hasFormerCa, hasTrustedCa, isRunning } from './view.ts';
 

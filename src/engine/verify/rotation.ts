@@ -1,14 +1,14 @@
 /** Verifies a phase of a CA rotation by the certificates that members accept. */
 
-import { WizardError } from '../base/errors.ts';
-import { formatList } from '../base/format.ts';
-import { t } from '../base/language.ts';
-import { quote } from '../base/quote.ts';
-import { listMembers } from '../etcd/members.ts';
-import type { Transport } from '../hosts/transport.ts';
-import type { Rotation } from '../plan/controller-state.ts';
-import { chainsTo } from '../plan/leaves.ts';
-import type { ConvergeOptions, Operation } from './options.ts';
+import { WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { listMembers } from '../../etcd/members.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import type { Rotation } from '../../plan/controller-state.ts';
+import { chainsTo } from '../../plan/leaves.ts';
+import type { ConvergeOptions, Operation } from '../options.ts';
 
 /** A renewal restarts no member, and a change of members may leave the others as they are: neither completes a phase. */
 export const canCompletePhase = ({ allowed }: Operation): boolean => allowed.renews === undefined && !allowed.postpones;
@@ -35,8 +35,8 @@ export async function verifyPhase(
   if (!credentials) return [];
   const { ca, isAccepted } = EXPECTED[rotation.phase];
   const [{ inspectCertificates }, { sampleLinks, withLinks }] = await Promise.all([
-    import('../pki/certificate.ts'),
-    import('../health/wait.ts'),
+    import('../../pki/certificate.ts'),
+    import('../../health/wait.ts'),
   ]);
   const subject = t`A client certificate of the ${ca === 'old' ? t`old` : t`new`} CA`;
   const [leaf, ...sent] = inspectCertificates(credentials.certPem);

@@ -1,15 +1,15 @@
 /** Verifies that each host starts its member at the next boot: a cluster that works now may be gone after a power cut. */
 
-import { WizardError } from '../base/errors.ts';
-import { t } from '../base/language.ts';
-import { forEachHost } from '../base/parallel.ts';
-import { toRootCommands } from '../hosts/service-commands.ts';
-import type { Transport } from '../hosts/transport.ts';
-import { describeMissingStart, listBootServices } from '../plan/boot.ts';
-import { getLayout } from '../runtimes/index.ts';
-import { getInit } from '../runtimes/init.ts';
+import { WizardError } from '../../base/errors.ts';
+import { t } from '../../base/language.ts';
+import { forEachHost } from '../../base/parallel.ts';
+import { toRootCommands } from '../../hosts/service-commands.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { describeMissingStart, listBootServices } from '../../plan/boot.ts';
+import { getLayout } from '../../runtimes/index.ts';
+import { getInit } from '../../runtimes/init.ts';
+import type { ConvergeOptions } from '../options.ts';
 import SCRIPT from './check-boot.sh';
-import type { ConvergeOptions } from './options.ts';
 
 /** Skips adopted members whose service has another name. @throws WizardError `proof` */
 export async function verifyBoot(

@@ -1,15 +1,15 @@
 /** Verifies that members refuse what was revoked, and stores the list in the cluster so that its snapshots carry it. */
 
-import { WizardError } from '../base/errors.ts';
-import { formatList } from '../base/format.ts';
-import { t } from '../base/language.ts';
-import { quote } from '../base/quote.ts';
-import { listMembers } from '../etcd/members.ts';
-import type { ClusterTarget } from '../health/wait.ts';
-import type { Transport } from '../hosts/transport.ts';
-import { inspectCertificate } from '../pki/certificate.ts';
-import { readClientCredentials } from '../state/cluster.ts';
-import type { ConvergeOptions } from './options.ts';
+import { WizardError } from '../../base/errors.ts';
+import { formatList } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { listMembers } from '../../etcd/members.ts';
+import type { ClusterTarget } from '../../health/wait.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import { inspectCertificate } from '../../pki/certificate.ts';
+import { readClientCredentials } from '../../state/cluster.ts';
+import type { ConvergeOptions } from '../options.ts';
 
 /** Holds the revoked certificates as JSON. A restore reads it from the snapshot, which may be newer than the pack. */
 export const REVOKED_KEY = 'etcd-wizard/revoked';
@@ -32,7 +32,7 @@ export async function verifyRevocation(
     await state.clients.deleteRevoked();
     return [];
   }
-  const { sampleLinks, withLinks } = await import('../health/wait.ts');
+  const { sampleLinks, withLinks } = await import('../../health/wait.ts');
   const samples = await withLinks({ members: listMembers(profile), credentials, transports }, (links) =>
     sampleLinks(links, signal),
   );
@@ -55,7 +55,7 @@ export async function storeRevocations({ state }: Run, target: ClusterTarget, is
   const { resolved, operations = [] } = await state.read();
   if (!resolved?.revoked?.length || (isReadOnly && operations.every(({ kind }) => kind !== 'revocation'))) return;
   const value = JSON.stringify(resolved.revoked);
-  const { askWithQuorum } = await import('../health/wait.ts');
+  const { askWithQuorum } = await import('../../health/wait.ts');
   await askWithQuorum(target, async (client) => {
     if ((await client.get(REVOKED_KEY)) !== value) await client.put(REVOKED_KEY, value);
   }).catch((cause: Error) => {

@@ -8,7 +8,7 @@ import { getInit, toInitField } from '../runtimes/init.ts';
 import type { Init } from '../runtimes/init-types.ts';
 import type { Layout } from '../runtimes/layout.ts';
 import { planAction } from './action.ts';
-import { getAsidePath } from './foreign.ts';
+import { getAsidePath } from './foreign-etcd.ts';
 import type { Action } from './types.ts';
 
 /** The fields of a `stop-foreign` action that stops and disables a service. */

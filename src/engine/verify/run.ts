@@ -1,17 +1,17 @@
 /** The final verification of a run. */
 
-import { asWizardError, WizardError } from '../base/errors.ts';
-import { formatList, pluralize } from '../base/format.ts';
-import { t } from '../base/language.ts';
-import { quote } from '../base/quote.ts';
-import { formatMemberId, listMembers } from '../etcd/members.ts';
-import { HEALTH_STATES } from '../health/status.ts';
-import type { Transport } from '../hosts/transport.ts';
-import type { TlsCredentials } from '../pki/types.ts';
-import type { Profile } from '../profile/schema.ts';
-import type { ClusterState } from '../state/cluster.ts';
-import { readMemberAccess } from '../state/cluster.ts';
-import type { ConvergeOptions } from './options.ts';
+import { asWizardError, WizardError } from '../../base/errors.ts';
+import { formatList, pluralize } from '../../base/format.ts';
+import { t } from '../../base/language.ts';
+import { quote } from '../../base/quote.ts';
+import { formatMemberId, listMembers } from '../../etcd/members.ts';
+import { HEALTH_STATES } from '../../health/status.ts';
+import type { Transport } from '../../hosts/transport.ts';
+import type { TlsCredentials } from '../../pki/types.ts';
+import type { Profile } from '../../profile/schema.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { readMemberAccess } from '../../state/cluster.ts';
+import type { ConvergeOptions } from '../options.ts';
 import { storeRevocations, verifyRevocation } from './revocation.ts';
 import { verifyPhase } from './rotation.ts';
 import { formatSummary } from './summary.ts';
@@ -28,13 +28,13 @@ export async function verifyRun(
 ): Promise<string[]> {
   const { profile, state, emit, signal } = options;
   const { renews, off = [] } = options.operation.allowed;
-  const { verifyCluster } = await import('../health/verify-cluster.ts');
+  const { verifyCluster } = await import('../../health/verify-cluster.ts');
   const access = await requireMemberAccess(profile, state);
   const { credentials } = access;
   const members = listMembers(profile);
   // An adopted cluster without TLS from which a member was taken: there is no certificate yet to dial with.
   if (credentials.caPem === '') {
-    const { waitForQuorum } = await import('../health/wait.ts');
+    const { waitForQuorum } = await import('../../health/wait.ts');
     const health = await waitForQuorum({ members, transports, ...access }, { signal, timeoutMs: ELECTION_MS, emit });
     return [t`${profile.name} is ${HEALTH_STATES[health.state]}: ${health.quorum}`];
   }
@@ -54,7 +54,7 @@ export async function verifyRun(
   // An election, after a member returned or a connection broke, ends within seconds and is no failure. Nor is a port that a starting
   // member has not opened yet.
   if (!proof.ok && failures.every((failure) => failure === 'silent' || failure === 'refused')) {
-    const { waitForQuorum } = await import('../health/wait.ts');
+    const { waitForQuorum } = await import('../../health/wait.ts');
     await waitForQuorum({ members, credentials, transports }, { signal, timeoutMs: ELECTION_MS, emit }).catch(
       (thrown: unknown) => {
         // A port that stays closed is reported by the verification.
@@ -66,8 +66,8 @@ export async function verifyRun(
   if (!proof.ok) {
     // Only the log of a member that refuses another one has the reason.
     const refusing = proof.results.filter(({ what, outcome }) => what === 'peer' && outcome === 'failed');
-    const { readMemberLogs } = await import('./apply/start.ts');
-    const { explainLogs } = await import('../doctor/explain.ts');
+    const { readMemberLogs } = await import('../apply/start.ts');
+    const { explainLogs } = await import('../../doctor/explain.ts');
     const hosts = refusing.map(({ to }) => to);
     const meaning = explainLogs(
       await readMemberLogs({ transports, service: options.service }, hosts),
@@ -90,7 +90,7 @@ export async function verifyRun(
   await storeRevocations(options, { members, credentials, transports }, readOnly);
   // An empty plan has just checked this, and a renewal changes only certificates.
   if (!readOnly && renews === undefined && options.embedded === undefined) {
-    const { verifyBoot } = await import('./prove-boot.ts');
+    const { verifyBoot } = await import('./boot.ts');
     await verifyBoot(options, transports);
   }
   return [

@@ -1,5 +1,5 @@
 ## Prints the names that the next boot does not start. A timer that the plan left out for lack of its secret has a warning there.
-. ../hosts/scripts/starts-at-boot.sh
+. ../../hosts/scripts/starts-at-boot.sh
 
 for name in "$@"; do
   case $name in

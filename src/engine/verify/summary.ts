@@ -1,11 +1,11 @@
 /** Summary of the final verification, printed as plain lines. */
 
-import { formatCount, formatList } from '../base/format.ts';
-import { groupBy } from '../base/group.ts';
-import { t } from '../base/language.ts';
-import { HEALTH_STATES } from '../health/status.ts';
-import type { Proof } from '../health/verify-cluster.ts';
-import type { Profile } from '../profile/schema.ts';
+import { formatCount, formatList } from '../../base/format.ts';
+import { groupBy } from '../../base/group.ts';
+import { t } from '../../base/language.ts';
+import { HEALTH_STATES } from '../../health/status.ts';
+import type { Proof } from '../../health/verify-cluster.ts';
+import type { Profile } from '../../profile/schema.ts';
 
 /** @param readOnly the run had nothing to do, so nothing was written */
 export function formatSummary(profile: Profile, { health, results, routes }: Proof, readOnly: boolean): string[] {
