@@ -1,5 +1,5 @@
 /** Every cause of the catalogue in clusters that live, are lost, or could not be asked: no step does harm where it does not fit. */
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import { pickRemedy } from '../../../src/doctor/engine/patterns.ts';
@@ -99,26 +99,23 @@ const CLUSTERS: Record<string, { make: () => Promise<Evidence> | Evidence; forbi
   'only a log is known': { make: () => EMPTY_EVIDENCE, forbidden: [RESTORE, REMOVAL] },
 };
 
-describe.each(Object.entries(CLUSTERS))('%s', (_title, { make, forbidden }) => {
-  it.each(CATALOGUE.causes.map((cause) => ({ id: cause.id, cause })))('$id', async ({ cause }) => {
-    const evidence = await make();
+it.each(Object.entries(CLUSTERS))('proposes steps, and no harmful one, if %s', async (_title, { make, forbidden }) => {
+  const evidence = await make();
+  const situations = [false, true].map((isSaidLost) => judgeSituation(evidence, FAULT, isSaidLost));
+  const problems = new Set<string>();
+  for (const cause of CATALOGUE.causes) {
     // Some messages bring steps of their own.
     const observed = [undefined, ...(cause.patterns ?? []).flatMap((rule) => pickRemedy(rule).remedy ?? [])];
-    for (const [manager, isSaidLost, steps] of MANAGERS.flatMap((each) =>
-      [false, true].flatMap((isLost) => observed.map((own) => [each, isLost, own] as const)),
-    )) {
-      const { fix, withProfile = fix } = selectFix(
-        cause,
-        { manager: manager && { kind: manager } },
-        judgeSituation(evidence, FAULT, isSaidLost),
-        steps,
-      );
-      expect(fix.words.length).toBeGreaterThan(0);
-      expect(withProfile.words.length).toBeGreaterThan(0);
-      const shown = [...fix.words, ...fix.commands, ...withProfile.words, ...withProfile.commands];
-      for (const pattern of forbidden) expect(shown.filter((step) => pattern.test(step))).toEqual([]);
-    }
-  });
+    const fixes = MANAGERS.flatMap((kind) =>
+      situations.flatMap((situation) =>
+        observed.map((steps) => selectFix(cause, { manager: kind && { kind } }, situation, steps)),
+      ),
+    ).flatMap(({ fix, withProfile = fix }) => [fix, withProfile]);
+    if (fixes.some(({ words }) => words.length === 0)) problems.add(`${cause.id} has no step`);
+    for (const step of new Set(fixes.flatMap(({ words, commands }) => [...words, ...commands])))
+      if (forbidden.some((pattern) => pattern.test(step))) problems.add(`${cause.id}: ${step}`);
+  }
+  expect([...problems]).toEqual([]);
 });
 
 it('asks for the release before anything is removed or restored, if a fault of etcd has the same message', () => {

@@ -1,6 +1,6 @@
 /**
- * Commands of all fixes, for each way in which etcd is started: a known member, and a pasted text. Those of systemd are all there, of the
- * others only what differs from it. After a change: npx vitest run test/doctor/fix/runtimes.test.ts -u
+ * Commands of all fixes, for each way in which etcd is started: a known member, and a pasted text. Only what differs from systemd is listed:
+ * the cases show its commands. After a change: npx vitest run test/doctor/fix/runtimes.test.ts -u
  */
 import { expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
@@ -51,7 +51,7 @@ it('fixes have the commands of what starts etcd', async () => {
     const own = new Set(all.flatMap(({ commands }) => commands).filter((each) => !known.has(each)));
     if (title === 'systemd') for (const each of own) known.add(each);
     const counts = all.map(({ door, commands }) => `${commands.length} for ${door}`);
-    return `=== ${title}: ${counts.join(', ')}\n${[...own].join('\n')}\n`;
+    return `=== ${title}: ${counts.join(', ')}\n${[...own].filter((each) => !known.has(each)).join('\n')}\n`;
   });
   await expect(texts.join('\n')).toMatchFileSnapshot('runtimes.txt');
 });

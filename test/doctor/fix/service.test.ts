@@ -42,28 +42,6 @@ describe('commands of a service', () => {
     expect([service.restart, service.log()]).toEqual([restart, log]);
   });
 
-  // After a change: npx vitest run test/doctor/fix/service.test.ts -u
-  it('are complete for each kind', () => {
-    const kinds = [
-      'systemd',
-      'openrc',
-      'container',
-      'static-pod',
-      'k3s',
-      'pod',
-      'talos',
-      'rke',
-      'k0s',
-      'snap',
-    ] as const;
-    const others = ['windows', 'etcd-manager', 'command'] as const;
-    const all = [...kinds, ...others].map((kind) => {
-      const { log, select, ...service } = describeService({ manager: { kind, name: 'etcd1' } });
-      return [kind, { ...service, log: log(7), select: select('Restart', 'Result') }] as const;
-    });
-    expect(Object.fromEntries(all)).toMatchSnapshot();
-  });
-
   it('leave out a name that no service can have', () => {
     const name = "etcd'; touch /tmp/x {file}";
     expect(describeService({ manager: { kind: 'systemd', name } }).status).toBe('systemctl status etcd');

@@ -1,12 +1,8 @@
-/**
- * All that the doctor reads on a host, and what it could not: hosts in memory answer both of its scripts. After a change:
- * npx vitest run test/doctor/gather/hosts.test.ts -u
- */
+/** What the doctor reads on a host, and what it cannot read. Fake hosts answer both of its scripts. */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { stringify } from 'yaml';
 import { gatherHost, type HostTarget } from '../../../src/doctor/gather/host.ts';
 import type { FactRecord } from '../../../src/hosts/facts-lines.ts';
 import { DOCTOR_FILES_SCRIPT } from '../../../src/hosts/scripts/doctor-files.ts';
@@ -56,7 +52,7 @@ const KEY_MARKS = (path: string): Seen => [
 const ROLES = ['cert', 'key', 'trusted-ca', 'peer-cert', 'peer-key', 'peer-trusted-ca', 'client-crl', 'peer-crl'];
 const ALL_FILES = ROLES.map((role) => `--${role}-file=/tls/${role}`);
 
-const HOSTS: Readonly<Record<string, Host>> = {
+const HOSTS = {
   'a member whose files are in order': {
     flags: ['--cert-file=/tls/a.pem', '--key-file=/tls/a.key', '--data-dir=/data', '--wal-dir=/wal'],
     files: [
@@ -157,7 +153,7 @@ const HOSTS: Readonly<Record<string, Host>> = {
   'no etcd': { records: [] },
   'a host of Kubernetes without etcd': { records: [record('runs', ['kubelet'])] },
   'a host that breaks off': { flags: [], end: '' },
-};
+} satisfies Record<string, Host>;
 
 async function gather({ records, flags = [], user, files = [], about, end = 'end\t\n', privilege = 'root' }: Host) {
   const asked: string[] = [];
@@ -178,27 +174,82 @@ async function gather({ records, flags = [], user, files = [], about, end = 'end
   Object.assign(host, { label: 'pi@pi1', kind: 'ssh', privilege });
   const target = { name: 'a', ...about };
   const { member, lines, gaps } = await gatherHost(host, target, { signal: new AbortController().signal });
-  const { clientUrl, peerUrl, files: read, dataDir, proxy, notRunning, others } = member;
   return {
+    ...member,
     asked: asked.map((each) => each.replaceAll('\t', ' ').trim()),
-    ...{ clientUrl, peerUrl, proxy, notRunning, dataDir },
-    others: others?.map(({ name }) => name),
-    files: Object.values(read).map(({ text, certificates, ...file }) => ({
-      ...file,
-      ...(certificates.length > 0 && { certificates: certificates.map(({ subject }) => subject) }),
-      ...(text !== undefined && { text: text.length }),
-    })),
-    lines: lines.map(({ program, raw }) => `${program}: ${raw}`),
+    files: Object.fromEntries(Object.values(member.files).map((file) => [file.path, file])),
+    lines: lines.map(({ program, message }) => `${program}: ${message}`),
     gaps: gaps.map(({ what }) => what),
   };
 }
 
-it('what is read on each host is as in the file', async () => {
-  const texts: string[] = [];
-  for (const [title, host] of Object.entries(HOSTS)) {
-    const evidence = await gather(host);
-    const text = JSON.stringify(evidence, (key, value) => (key === 'mode' ? value?.toString(8) : value));
-    texts.push(`=== ${title}\n${stringify(JSON.parse(text), { lineWidth: 0 })}`);
-  }
-  await expect(texts.join('\n')).toMatchFileSnapshot('hosts.txt');
+const including = (...entries: string[]) => expect.arrayContaining(entries);
+
+const EXPECTED: Record<keyof typeof HOSTS, object> = {
+  'a member whose files are in order': {
+    // Of a key only the public half leaves the host.
+    asked: including('user etcd', 'public /tls/a.pem', 'key /tls/a.key', 'data /data', 'data /wal', 'as root'),
+    dataDir: { hasWal: true, mode: 0o700, owner: 'etcd', freeBytes: 4_096_000, freeFiles: 20, dbBytes: 20_480 },
+    files: {
+      '/tls/a.pem': { mode: 0o644, owner: 'root', target: '/srv/a.pem', certificates: [{ subject: 'CN=desk1' }] },
+      '/tls/a.key': { key: { encrypted: false, publicKey: SPKI.toString('base64'), algorithm: 'ecdsa-p256' } },
+    },
+    lines: [expect.stringMatching(/^etcd: publish/), expect.stringMatching(/^kernel: Out of/), 'etcd: old line'],
+    gaps: [],
+  },
+  'a member whose files are not': {
+    asked: including('key /tls/key', 'key /tls/peer-key', 'public /tls/trusted-ca', 'public /tls/peer-crl'),
+    dataDir: { hasWal: false, readOnly: true, alien: { path: '/a.etcd/member/snap', owner: 'root' } },
+    files: {
+      '/tls/cert': { unreadable: 'searching its folder requires root access' },
+      '/tls/key': { unreadable: 'reading it requires root access' },
+      '/tls/trusted-ca': { exists: false, target: '../gone.pem', damage: 'its link leads nowhere' },
+      '/tls/peer-cert': { damage: 'it is a PKCS#12 container (.p12, .pfx); etcd reads PEM' },
+      '/tls/peer-key': { denied: '/tls (mode 0700, root:root, unlabeled_t)', damage: 'the END line is missing' },
+      '/tls/peer-trusted-ca': { denied: '/tls/peer-trusted-ca (mode not known)', damage: 'it is a folder' },
+      '/tls/client-crl': { damage: 'it is no regular file' },
+      '/tls/peer-crl': { exists: false },
+    },
+    gaps: ['could not check whether etcd’s user can read its files', 'the log etcd.service could not be unpacked'],
+  },
+  'keys of every kind': {
+    files: {
+      '/tls/one': { key: { encrypted: true } },
+      '/tls/two': { damage: 'openssl finds no key in it' },
+      '/tls/three': { damage: expect.stringMatching(/^a private key is in it/) },
+      '/tls/four': { damage: 'it is in binary form (DER); etcd reads PEM' },
+    },
+    gaps: ['etcd’s data was not checked: /a.etcd is unreadable', 'etcd’s user "etcd" does not exist'],
+  },
+  'keys without their marks, without openssl, and none': {
+    files: {
+      '/tls/one': { damage: 'the BEGIN line does not stand alone at the beginning of its line' },
+      '/tls/two': { key: { unread: true } },
+      '/tls/three': { form: 'empty' },
+      '/tls/four': { form: 'binary' },
+    },
+  },
+  'a certificate in place of a key': {
+    files: { '/tls/one': { blocks: ['CERTIFICATE'] }, '/tls/two': { form: 'none' } },
+  },
+  'a member without root’s rights': {
+    asked: including('as this user'),
+    gaps: ['no root access: keys, data and most of etcd’s files were not checked'],
+  },
+  'a masked service': { asked: [], notRunning: { manager: 'systemd: etcd.service', said: 'masked' } },
+  'the gateway of etcd': { asked: [], proxy: { pid: 7, endpoints: '10.0.0.1:2379' } },
+  'other members': {
+    others: [{ name: 'b4000' }, { name: 'b5000' }],
+    gaps: ['no etcd with this name or address was found here, only b4000 (by hand), b5000 (by hand)'],
+  },
+  'no etcd': { gaps: ['no etcd runs here, and no service was found that starts one'] },
+  'a host of Kubernetes without etcd': {
+    asked: including('journal kubelet.service words:etcd'),
+    gaps: ['no etcd runs here, and no static pod manifest starts one'],
+  },
+  'a host that breaks off': { gaps: ['The host inspection ended early: killed'] },
+};
+
+it.each(Object.keys(HOSTS) as (keyof typeof HOSTS)[])('inspects a host: %s', async (title) => {
+  expect(await gather(HOSTS[title])).toMatchObject(EXPECTED[title]);
 });

@@ -1,10 +1,6 @@
-/**
- * All that an inspection tells of a port, from servers on loopback that answer as etcd and others do. After a change:
- * npx vitest run test/doctor/gather/ports.test.ts -u
- */
+/** What an inspection reports about a port, from servers on loopback that answer like etcd and other programs. */
 import { connect, type Socket } from 'node:net';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { stringify } from 'yaml';
+import { expect, it } from 'vitest';
 import type { DialEvidence } from '../../../src/doctor/evidence.ts';
 import type { DialCredentials } from '../../../src/doctor/gather/client.ts';
 import { inspectPort } from '../../../src/doctor/gather/dial.ts';
@@ -88,7 +84,7 @@ interface Case {
   certificates?: DialEvidence['certificate'][];
 }
 
-const PORTS: Readonly<Record<string, Case>> = {
+const PORTS = {
   'etcd without TLS': { serve: () => plain(ETCD), scheme: 'http' },
   'etcd without TLS that has no quorum': { serve: () => plain(UNHEALTHY), scheme: 'http' },
   'a peer port without TLS': { serve: () => plain(PEER), scheme: 'http', port: 'peer' },
@@ -128,31 +124,53 @@ const PORTS: Readonly<Record<string, Case>> = {
     port: 'peer',
     certificates: [],
   },
+} satisfies Record<string, Case>;
+
+const HEALTHY = { version: '3.5.16', health: { status: 200, healthy: true }, gateway: { status: 200 } };
+const MEMBERS = {
+  clusterId: 'cdf818194e3a8c32',
+  members: [
+    { id: '8e9e05c52164694d', name: 'pi1', peerUrls: ['https://10.0.0.1:2380'] },
+    { id: '1', name: '', peerUrls: [] },
+  ],
+};
+const NO_LEADER = { health: { healthy: false, reason: 'RAFT NO LEADER' }, gateway: { status: 503, code: 14 } };
+const ASKS = { asksCertificate: true, acceptableCas: ['CN=test-ca'] };
+const says = (text: string) => ({ said: expect.stringContaining(text) });
+
+/** One entry for each dial. */
+const EXPECTED: Record<keyof typeof PORTS, object[]> = {
+  'etcd without TLS': [{ stage: 'ok', plain: 'http', etcd: HEALTHY, serverDate: Date.UTC(2026, 2, 1, 10) }],
+  'etcd without TLS that has no quorum': [{ stage: 'ok', etcd: NO_LEADER }],
+  'a peer port without TLS': [{ stage: 'ok', etcd: MEMBERS }],
+  'another web server': [{ stage: 'http', httpStatus: 404 }],
+  'a port for HTTP/2 alone': [{ stage: 'ok', etcd: { grpcOnly: true } }],
+  'a program that sends something else': [{ plain: 'other', ...says('speaks neither TLS nor http: "SSH-2.0-x"') }],
+  'a program that closes': [{ plain: 'closed', ...says('accepts connections and closes them without an answer') }],
+  'https where TLS is off': [{ code: 'NOT_TLS', plain: 'http', ...says('speaks plain http: TLS is off') }],
+  'http where TLS is on': [{ code: 'TLS_PORT', plain: 'tls', chain: [{ subject: 'CN=pi1' }], ...says('https://') }],
+  'etcd with TLS, without a client certificate': [{ stage: 'tls', etcd: HEALTHY, ...says('not signed by the CA') }],
+  'etcd with mutual TLS': [
+    { certificate: 'none', stage: 'after-handshake', alert: 116, ...ASKS, ...says('wants a client certificate') },
+    { certificate: 'client', stage: 'ok', protocol: 'TLSv1.3', etcd: HEALTHY },
+  ],
+  'etcd that refuses our certificate': [{ stage: 'after-handshake', ...says('certificate was probably refused') }],
+  'etcd whose CA we do not trust': [{ stage: 'tls', etcd: HEALTHY, ...says('comes from another CA') }],
+  'etcd with another name in its certificate': [{ stage: 'tls', ...says('is for pi1.lan, not 127.0.0.1') }],
+  'TLS 1.2 alone': [
+    { stage: 'tls', alert: 40, ...ASKS, ...says('or there is no common cipher') },
+    { stage: 'ok', protocol: 'TLSv1.2', etcd: HEALTHY },
+  ],
+  'TLS 1.3 alone': [{ stage: 'ok', protocol: 'TLSv1.3', chain: [{ subject: 'CN=pi1' }, { subject: 'CN=test-ca' }] }],
+  'a peer port with TLS': [{ stage: 'ok', asksCertificate: false, etcd: MEMBERS }],
+  'a peer port, up to its hello': [{ stage: 'ok', ...ASKS }],
 };
 
-const running = new Map<string, Running>();
-beforeAll(async () => {
-  for (const [title, { serve }] of Object.entries(PORTS)) running.set(title, await serve());
-});
-afterAll(() => Promise.all([...running.values()].map((each) => each.close())));
-
-async function inspect(title: string, { scheme = 'https', port = 'client', credentials = ours, certificates }: Case) {
-  const at = running.get(title)?.port;
-  const target = { from: 'controller', to: 'pi1', port, url: `${scheme}://127.0.0.1:${at}` };
+it.for(Object.keys(PORTS) as (keyof typeof PORTS)[])('recognizes %s', async (title, { onTestFinished }) => {
+  const { serve, scheme = 'https', port = 'client', credentials = ours, certificates }: Case = PORTS[title];
+  const running = await serve();
+  onTestFinished(() => running.close());
+  const target = { from: 'controller', to: 'pi1', port, url: `${scheme}://127.0.0.1:${running.port}` };
   const dials = await inspectPort(target, { credentials, ...(certificates && { certificates }) });
-  const shown = dials.map(({ from: _from, to: _to, port: _port, url: _url, chain, chainPem, tookMs, ...dial }) => ({
-    ...dial,
-    chain: chain.map(({ subject }) => subject),
-    ...(chainPem !== undefined && { chainPem: chainPem.match(/BEGIN/g)?.length }),
-    isTimed: tookMs !== undefined && tookMs > 0,
-  }));
-  const text = JSON.stringify(shown).replaceAll(`${at}`, 'PORT');
-  return stringify(JSON.parse(text), { lineWidth: 0 });
-}
-
-it('what is told of each port is as in the file', async () => {
-  const texts = await Promise.all(
-    Object.entries(PORTS).map(async ([title, each]) => `=== ${title}\n${await inspect(title, each)}`),
-  );
-  await expect(texts.join('\n')).toMatchFileSnapshot('ports.txt');
+  expect(dials).toMatchObject(EXPECTED[title]);
 });

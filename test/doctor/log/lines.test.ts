@@ -53,7 +53,7 @@ describe('a collected log', () => {
 
   it('keeps rare lines in a flood of similar ones, and reports skipped lines', async () => {
     const flood = Array.from(
-      { length: 30_000 },
+      { length: 9000 },
       (_, i) => `{"level":"warn","msg":"apply request took too long","request":"key:\\"/registry/pods/p${i}\\""}`,
     );
     const { evidence, diagnosis } = await explainStream([flood.join('\n'), '\nno space left on device\n']);

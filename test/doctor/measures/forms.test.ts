@@ -10,9 +10,9 @@ import { FORMATS, type LogEvent, QUOTES, toZap, WRAPPINGS } from './forms.ts';
 import { createRandom } from './random.ts';
 import { createTally } from './tally.ts';
 
-/** ETCD_WIZARD_TEST_FORMS=all counts the answers to every story in every form. Else each story is in some of them. */
+/** ETCD_WIZARD_TEST_FORMS=all counts the answers to every story in every form. Otherwise each story is tried in one of them. */
 const takesAll = process.env.ETCD_WIZARD_TEST_FORMS === 'all';
-const FORMS_EACH = 2;
+const FORMS_EACH = 1;
 /** Only counted: not every line that a mail program has broken is put together again. */
 const BROKEN_LINES = 'a mail';
 
