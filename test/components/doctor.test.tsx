@@ -252,6 +252,15 @@ describe('the doctor’s report', () => {
     await screen.shows('Pasted text');
   });
 
+  test('of a text that names a saved cluster diagnoses that cluster on Enter', async () => {
+    const diagnose = vi.fn<DoctorServices['diagnose']>(hang);
+    const explain = async () => fakeReport({ findings: [], inspectable: { profile: 'lab' } });
+    const screen = show({ services: { explain, diagnose }, start: { at: 'text', text: 'x509' } });
+    await screen.shows('check lab');
+    await screen.press(KEY.enter);
+    expect(diagnose.mock.calls[0]?.[0]).toEqual({ profile: 'lab' });
+  });
+
   test('compares the handshakes before and after a fix', async () => {
     const [matrix] = fakeReport().matrices as [Matrix];
     const cells = matrix.cells.map((row) =>

@@ -68,6 +68,13 @@ describe('the plan screen', () => {
     expect(screen.answer).not.toHaveBeenCalled();
   });
 
+  test.each([
+    ['an end', 'end of the cluster'],
+    ['a restore', 'restore of a snapshot'],
+  ])('names in its title that the plan is %s', async (situation, name) => {
+    await plan(undefined, undefined, SITUATIONS[situation]?.()).shows(`${name}; not carried out yet`);
+  });
+
   test('says that the hosts have changed since the last plan', async () => {
     const screen = draw(<PromptScreen prompt={{ kind: 'plan', plan: fakePlan(), changed: true, answer() {} }} />);
     await screen.shows('the hosts have changed: please review the new plan');

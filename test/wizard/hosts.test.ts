@@ -113,6 +113,7 @@ describe('the host table', () => {
     ['address', 'pi1', 'This is a name, and etcd needs an address, such as 10.0.11.1.'],
     ['dnsNames', 'a.home 10.0.0.1', 'This is not a DNS name such as pi1.home.'],
     ['zone', 'z'.repeat(64), 'A zone is a short name such as az1.'],
+    ['zone', 'a\u0007', 'This contains a control or invisible character.'],
     ['ssh', '-oProxyCommand=x', 'This is not a way to log in such as pi@pi1.lan:22.'],
     ['ssh', 'pi@host:0', 'This is not a port between 1 and 65535.'],
   ] as const)('rejects %s "%s"', (field, text, message) => {

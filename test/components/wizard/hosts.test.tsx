@@ -147,6 +147,15 @@ describe('the list of hosts', () => {
     expect(text()).not.toContain('hunter2');
   });
 
+  test('adds a pasted list to typed text, but lets it replace rejected text', async () => {
+    const { shows, press } = drawWithHosts('hosts', []);
+    await shows('Which hosts');
+    await press('10.0.11.1', paste('10.0.21.1\n10.0.31.1'));
+    await shows('3 members');
+    await press('10.0.11.300', KEY.enter, paste('10.0.41.1\n10.0.51.1'));
+    await shows('5 members');
+  });
+
   test('reads hosts from a file', async () => {
     const readHostFile = async () => ({ text: '10.0.11.1\n10.0.21.1\n' });
     const { shows, press } = drawWithHosts('hosts', [], { cluster: { readHostFile } });
