@@ -6,7 +6,7 @@ import type { Evidence } from './evidence.ts';
 import type { Diagnosis } from './types.ts';
 
 export const EMPTY_EVIDENCE: Evidence = {
-  door: 'lines',
+  source: 'lines',
   at: 0,
   members: [],
   dials: [],

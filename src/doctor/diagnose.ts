@@ -18,7 +18,7 @@ import { listSearchLinks } from './engine/search-link.ts';
 import { collectUnknownLines } from './engine/unknown-lines.ts';
 import { weighSettings } from './engine/weigh-candidates.ts';
 import type { Evidence } from './evidence.ts';
-import { judgeSituation } from './fix/needs.ts';
+import { evaluateSituation } from './fix/needs.ts';
 import { selectFix } from './fix/select.ts';
 import type { Diagnosis, Finding } from './types.ts';
 
@@ -69,7 +69,7 @@ function createFindingBuilder(evidence: Evidence, symptoms: readonly RuleMatch[]
     const hosts = matches.flatMap((match) => match.hosts);
     const member = evidence.members.find(({ name }) => hosts.includes(name)) ?? evidence;
     const remedy = matches.find((match) => match.remedy !== undefined)?.remedy;
-    const fix = selectFix(cause, member, judgeSituation(evidence, matches, logsLostQuorum), remedy);
+    const fix = selectFix(cause, member, evaluateSituation(evidence, matches, logsLostQuorum), remedy);
     return createFinding({ ...cause, ...fix }, matches, certainty);
   };
 }
@@ -129,7 +129,7 @@ function collectUnexplained(
   findings: readonly Finding[],
 ): Diagnosis['unknown'] {
   // Once a cause is found in a pasted text, only etcd's own lines are reported as unexplained.
-  const hasCause = evidence.door === 'lines' && findings.some(({ certainty }) => certainty !== 'possible');
+  const hasCause = evidence.source === 'lines' && findings.some(({ certainty }) => certainty !== 'possible');
   const lines = hasCause ? evidence.lines.filter(({ isOwn }) => isOwn) : evidence.lines;
   const unreached = findings.length === 0 ? listUnreachedEndpoints(evidence).map(cleanLine) : [];
   return collectUnknownLines({ ...evidence, lines }, matches, unreached);

@@ -28,7 +28,7 @@ export interface Manager {
 }
 
 export interface Evidence extends PastedClient {
-  door: EvidenceSource;
+  source: EvidenceSource;
   /** In a pasted log; members have their own. */
   manager?: Manager;
   /** Epoch milliseconds, this computer's clock. */
@@ -48,7 +48,7 @@ export interface Evidence extends PastedClient {
   /** Facts that commands in a pasted text printed, in their order. */
   printed?: readonly Printed[];
   /** What a user writes around a pasted log, in its order. */
-  told?: readonly UserStatement[];
+  userContext?: readonly UserStatement[];
   /** What could not be inspected: "pi3: no SSH connection (timed out)". */
   gaps: { host?: string; what: string }[];
 }

@@ -84,7 +84,7 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
   const prose = findProse(paste);
   const isProse = prose.map((isWritten, index) => isWritten && isExpected[index] !== true);
   const isSetting = findSettings(paste);
-  const told = readUserContext(paste, isProse);
+  const userContext = readUserContext(paste, isProse);
   const expected = new Set<LogLine>();
   for (const line of paste.length === 0 ? [] : lines) {
     const row = collector.getRows(line).at(-1);
@@ -100,14 +100,14 @@ function diagnoseLines(collector: LogCollector, { now = 0 }: LogOrigin): { evide
   const program = recognizeClient(happened);
   const config = readPastedConfig(paste);
   const evidence: Evidence = {
-    door: 'lines',
+    source: 'lines',
     ...(config ? toEvidence(config) : program && { program }),
     ...(manager && { manager }),
     // The last line's time stands for the present.
     at: lines.reduce((last, { at = 0 }) => Math.max(last, at), 0) || now,
     members,
     ...(printed.length > 0 && { printed }),
-    ...(told.length > 0 && { told }),
+    ...(userContext.length > 0 && { userContext }),
     dials: listFailedEndpoints({ members, printed }),
     lookups: [],
     lines: happened,
@@ -149,7 +149,7 @@ function getUsualFiles({ kind, name = '' }: Manager): ReturnType<typeof readClie
 /** The client's files by their names alone, for commands. */
 function readClient(lines: readonly LogLine[], manager?: Manager): { client?: ClientEvidence } {
   // OpenShift and other distributions also have static pods, but not kubeadm's files.
-  const isUsual = manager !== undefined && listPlatforms({ door: 'lines', lines: [...lines] }).length === 0;
+  const isUsual = manager !== undefined && listPlatforms({ source: 'lines', lines: [...lines] }).length === 0;
   const files = readClientFiles(lines) ?? (isUsual ? getUsualFiles(manager) : undefined);
   if (files === undefined) return {};
   const toFile = (path: string): FileEvidence => ({ path, exists: true, certificates: [] });

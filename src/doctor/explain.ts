@@ -28,7 +28,7 @@ export function explainLogs(
     lines.flatMap((line) => parseLine(line, { host, program: 'etcd' }) ?? []),
   );
   const quotes = new Set(lines.map(quoteLine));
-  return diagnose({ door: 'lines', at: 0, members: [], dials: [], lookups: [], lines, gaps: [] }, CATALOGUE)
+  return diagnose({ source: 'lines', at: 0, members: [], dials: [], lookups: [], lines, gaps: [] }, CATALOGUE)
     .findings.filter(({ certainty, under }) => certainty !== 'possible' && under === undefined)
     .slice(0, MAX_EXPLANATIONS)
     .map((finding) => fixWithProfile(finding, profile))

@@ -193,8 +193,8 @@ const isSentence = ({ raw, isProse, isSetting, program, level }: LogLine): boole
     [...raw.matchAll(SMALL_WORDS)].length >= MIN_SMALL_WORDS);
 
 /** The user's sentences, including those that the log parser took for errors. */
-export const listSentences = memoize(({ lines, told = [] }: Evidence): string[] =>
-  unique([...told.map(({ quote }) => quote), ...lines.filter(isSentence).map(({ raw }) => raw)]),
+export const listSentences = memoize(({ lines, userContext = [] }: Evidence): string[] =>
+  unique([...userContext.map(({ quote }) => quote), ...lines.filter(isSentence).map(({ raw }) => raw)]),
 );
 
 /** The first command of a text that begins so, with the rows that it goes on in after a backslash. */

@@ -53,7 +53,7 @@ describe('the bundle', () => {
   );
   const evidence: Evidence = {
     ...told,
-    door: 'endpoints',
+    source: 'endpoints',
     members: [member],
     client: { environment: { ETCDCTL_PASSWORD: SECRET, ETCDCTL_USER: `root:${SECRET}`, ETCDCTL_CACERT: 'ca.pem' } },
   };
@@ -81,6 +81,15 @@ describe('the bundle', () => {
     expect(JSON.parse(text).members[0].settings).toHaveLength(4);
     expect(files.get('etcd-doctor/README.txt')).toContain('diagnosis.txt');
     expect(files.get('etcd-doctor/versions.txt')).toContain('pi1: etcd not known, Debian, aarch64');
+  });
+
+  it('keeps the released field names in evidence.json', () => {
+    const pasted = explainText('I restored a snapshot, and now etcd does not start.');
+    const stored = buildBundle({ ...pasted, report: [], versions: [] }).get('etcd-doctor/evidence.json');
+    expect(JSON.parse(stored ?? '')).toMatchObject({
+      door: 'lines',
+      told: [{ event: 'restored' }, { event: 'complains' }],
+    });
   });
 
   it('contains the cluster’s token, which only tells clusters apart', () => {
@@ -144,7 +153,7 @@ describe('the files of a bundle', () => {
   it('are listed as far as they are there', () => {
     const start = 'Diagnosis by etcd-wizard of 1970-01-01T00:00:00.000Z';
     expect(listed(build({}))).toEqual([`${start}, from log lines only.`]);
-    expect(listed(build({ door: 'profile', lines: parsePaste('a') }, {}))).toEqual([
+    expect(listed(build({ source: 'profile', lines: parsePaste('a') }, {}))).toEqual([
       `${start}.`,
       'logs/',
       'profile.json',

@@ -1,4 +1,4 @@
-/** Clusters as people build them: processes of a real etcd that nobody manages, in folders of their own, looked at from door (b). */
+/** Clusters as people build them: processes of a real etcd that nobody manages, in folders of their own, inspected by their endpoints. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';

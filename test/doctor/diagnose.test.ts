@@ -27,7 +27,7 @@ const symptom = (id: string, candidates: string[], rest: object = {}): Symptom =
   ...rest,
 });
 const evidence = (text: string): Evidence => ({
-  door: 'lines',
+  source: 'lines',
   at: 0,
   members: [],
   dials: [],
@@ -62,7 +62,7 @@ describe('diagnose with gathered facts', () => {
     line('other', 'likely'),
     line('guess', 'possible'),
   ];
-  const looked = (door: Evidence['door']) =>
+  const looked = (source: Evidence['source']) =>
     diagnose(
       {
         ...evidence(
@@ -70,7 +70,7 @@ describe('diagnose with gathered facts', () => {
             .map((id) => `{"level":"warn","msg":"rejected connection","remote-addr":"10.0.31.1:1","error":"${id}"}`)
             .join('\n'),
         ),
-        door,
+        source,
         members: [
           { name: 'pi3', addresses: ['10.0.31.1'], settings: [], unknownSettings: [], files: {} },
           { name: 'pi1', addresses: ['10.0.11.1'], settings: [], unknownSettings: [], files: {} },
@@ -87,7 +87,7 @@ describe('diagnose with gathered facts', () => {
 
   it('rates a cause from a log line as likely next to a proved cause, since it may be outdated', () => {
     const said = line('other', 'likely', { patterns: [{ match: /other/, certainty: 'proved' }] });
-    const { findings } = diagnose({ ...evidence('other'), door: 'profile' }, { causes: [said, fact], symptoms: [] });
+    const { findings } = diagnose({ ...evidence('other'), source: 'profile' }, { causes: [said, fact], symptoms: [] });
     expect(findings.map(({ id, certainty }) => [id, certainty])).toEqual([
       ['fact', 'proved'],
       ['other', 'likely'],
@@ -99,7 +99,7 @@ describe('diagnose with gathered facts', () => {
       patterns: [{ match: /other/, certainty: 'proved' }],
       leadsTo: ['fact'],
     });
-    const own = { ...evidence('etcdmain: other'), door: 'profile' as const };
+    const own = { ...evidence('etcdmain: other'), source: 'profile' as const };
     const { findings } = diagnose(own, { causes: [fact, reason], symptoms: [] });
     expect(findings.map(({ id, certainty, under }) => [id, certainty, under])).toEqual([
       ['other', 'proved', undefined],
@@ -113,7 +113,7 @@ describe('diagnose with gathered facts', () => {
       checks: [() => ({ text: 'refused at 10.0.31.1' })],
     });
     const causes = [line('other', 'likely'), fact];
-    const { findings } = diagnose({ ...evidence('other'), door: 'profile' }, { causes, symptoms: [refused] });
+    const { findings } = diagnose({ ...evidence('other'), source: 'profile' }, { causes, symptoms: [refused] });
     expect(findings.find(({ id }) => id === 'fact')?.evidence).toContain('refused at 10.0.31.1');
   });
 

@@ -21,7 +21,7 @@ const dial = (from: string, to: string, more: Partial<DialEvidence> = {}): DialE
   ...more,
 });
 const evidence = (dials: DialEvidence[], names = ['pi1', 'pi2', 'pi3']): Evidence => ({
-  door: 'profile',
+  source: 'profile',
   at: 0,
   members: names.map((name) => ({ name, settings: [], unknownSettings: [], files: {}, addresses: [] })),
   dials,

@@ -9,7 +9,7 @@ import type { ReportInput } from '../../src/doctor/report/sections.ts';
 import type { Diagnosis, Finding } from '../../src/doctor/types.ts';
 import { writeBriefly } from './brief.ts';
 
-const EVIDENCE: ReportInput['evidence'] = { door: 'profile', lines: [], dials: [], members: [] };
+const EVIDENCE: ReportInput['evidence'] = { source: 'profile', lines: [], dials: [], members: [] };
 const FINDING: Finding = {
   id: 'test',
   title: 'Title',
@@ -44,7 +44,7 @@ describe('without a finding', () => {
   });
 
   it('says that a log is empty', () => {
-    expect(render({}, { evidence: { ...EVIDENCE, door: 'lines' } })).toEqual(['The log is empty. (unknown)']);
+    expect(render({}, { evidence: { ...EVIDENCE, source: 'lines' } })).toEqual(['The log is empty. (unknown)']);
   });
 });
 
@@ -182,7 +182,12 @@ describe('a log without a finding', () => {
       [`No known fault in this line${APART}${SIGNS} (unknown)`, 'Usually harmless (note)'],
     ],
   ])('is called healthy only for a sign of it, and without a user’s words: %#', (text, found, isTold, expected) => {
-    const evidence = { ...EVIDENCE, door: 'lines' as const, lines: parsePaste(text), ...(isTold && { told: [] }) };
+    const evidence = {
+      ...EVIDENCE,
+      source: 'lines' as const,
+      lines: parsePaste(text),
+      ...(isTold && { userContext: [] }),
+    };
     expect(render(found, { evidence }).filter((row) => !row.startsWith(' '))).toEqual(expected);
   });
 });

@@ -48,7 +48,7 @@ describe('the answer for a client', () => {
   const show = (findings: Finding[], assumptions: string[], full = false) =>
     printAnswer(
       {
-        evidence: { ...EMPTY_EVIDENCE, door: 'endpoints' },
+        evidence: { ...EMPTY_EVIDENCE, source: 'endpoints' },
         diagnosis: {
           findings,
           harmless: [],

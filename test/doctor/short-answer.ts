@@ -15,8 +15,8 @@ const unwrap = (text: string): string => text.replace(/\s+/g, '');
 
 /** As in a terminal of 80 columns. */
 export function printAnswer({ evidence, diagnosis }: Inspection, full = false): string {
-  const next = evidence.door === 'lines' ? suggestNextSteps({ evidence, diagnosis }, []) : [];
-  const named = evidence.door === 'profile' ? fillProfileName(diagnosis, 'lab') : dropProfileCommands(diagnosis);
+  const next = evidence.source === 'lines' ? suggestNextSteps({ evidence, diagnosis }, []) : [];
+  const named = evidence.source === 'profile' ? fillProfileName(diagnosis, 'lab') : dropProfileCommands(diagnosis);
   const sections = buildReportSections({
     evidence,
     diagnosis: named,
@@ -30,14 +30,14 @@ export function printAnswer({ evidence, diagnosis }: Inspection, full = false): 
 
 /** It is short, says what to do, fits the host, and shows a step that can lose data only with all other steps. */
 export function expectShortAnswer(inspection: Inspection): void {
-  const { door, members } = inspection.evidence;
+  const { source, members } = inspection.evidence;
   const text = printAnswer(inspection);
   expect(text.split('\n').length, text).toBeLessThanOrEqual(8);
   expect(text.split(/\s+/).length, text).toBeLessThanOrEqual(80);
   expect(text).toMatch(/^ {2}(?:Fix|Next): |^ {4}etcd-wizard doctor/m);
 
   const isOnHosts = members.every(({ container, manager }) => !container && manager?.kind === 'systemd');
-  if (door === 'profile' && isOnHosts) expect(text).not.toMatch(CONTAINER_ADVICE);
+  if (source === 'profile' && isOnHosts) expect(text).not.toMatch(CONTAINER_ADVICE);
 
   const fix = /Fix: (?!You may have to).*/s.exec(text)?.[0].replace(/\s+/g, ' ') ?? '';
   if (!HARMFUL_STEP.test(fix)) return;

@@ -119,7 +119,7 @@ async function inspectOn(
   const watched = cluster ? quote(cluster.name) : hosts.map((each) => `--ssh ${quote(each)}`).join(' ');
   const next = diagnosis.findings.length === 0 ? [`etcd-wizard doctor ${watched} --watch`] : [];
   return {
-    evidence: { ...EMPTY_EVIDENCE, door: 'endpoints', at: Date.now() },
+    evidence: { ...EMPTY_EVIDENCE, source: 'endpoints', at: Date.now() },
     diagnosis,
     next,
     tests: [first, ...others],

@@ -45,7 +45,7 @@ export interface LocalCluster {
   folders: ReadonlyMap<string, string>;
 }
 
-type InspectionScope = Pick<GatherRequest, 'door' | 'files' | 'peerCaPem' | 'questions'>;
+type InspectionScope = Pick<GatherRequest, 'source' | 'files' | 'peerCaPem' | 'questions'>;
 
 /** A cluster's members, and how their hosts are reached. */
 export interface MemberHosts extends Pick<GatherRequest, 'members' | 'folders'> {
@@ -80,7 +80,7 @@ export async function inspectProfile(
   const own = bundles.find(({ cert }) => existsSync(cert));
   const questions = listFactQuestions(profile, undefined, { adopted, issued: {} }, await io.features?.loadJobs());
   const what: InspectionScope = {
-    door: 'profile',
+    source: 'profile',
     files: own === undefined ? {} : { cacert: own.ca, cert: own.cert, key: own.key },
     peerCaPem: ca.peer?.certificatePem,
     questions,
@@ -109,7 +109,7 @@ export async function inspectEndpoints(
   given: EndpointOptions,
   options: InspectOptions,
 ): Promise<EndpointsInspection> {
-  const what = { door: 'endpoints', files: getFiles(io, given) } as const;
+  const what = { source: 'endpoints', files: getFiles(io, given) } as const;
   const located = await locateEndpoints(io, given);
   const { evidence, clients } = await withHosts(io, located, options, async (opened) => ({
     evidence: await gather(io, what, located, opened, options),

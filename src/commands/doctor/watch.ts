@@ -129,7 +129,7 @@ async function findLogs(
   const found = { members: all.map(({ member }) => member), lines: all.flatMap(({ lines }) => lines) };
   return {
     sources: all.filter(({ member }) => member.process !== undefined),
-    evidence: { door: 'endpoints', at: Date.now(), ...found, dials: [], lookups: [], gaps },
+    evidence: { source: 'endpoints', at: Date.now(), ...found, dials: [], lookups: [], gaps },
   };
 }
 

@@ -60,7 +60,7 @@ export function findWrongPort({ from, to, port, url }: DialEvidence, evidence: E
 /** The URLs at which others must reach the member: those of the profile, of the member list, and of its own settings. */
 function listPublished(member: MemberEvidence, evidence: Evidence): string[] {
   const { clientUrls = [], peerUrls = [] } = findListed(getMemberList(evidence), member) ?? {};
-  const planned = evidence.door === 'profile' ? [member.clientUrl, member.peerUrl] : [];
+  const planned = evidence.source === 'profile' ? [member.clientUrl, member.peerUrl] : [];
   const own = getSettingUrls(member, 'advertise-client-urls').map(({ url }) => url);
   return [...clientUrls, ...peerUrls, ...own, ...planned].flatMap((url) => (url ? normalizeUrl(url) : []));
 }

@@ -25,7 +25,7 @@ const MAX_ROWS_BEFORE = 30;
 
 /** Any answer from etcd shows that the client's endpoint, certificates and route are fine. */
 export function findAnswer({ id, lines = [] }: RuleMatch, evidence: Evidence): string | undefined {
-  if (evidence.door !== 'lines' || lines.length === 0) return undefined;
+  if (evidence.source !== 'lines' || lines.length === 0) return undefined;
   if (lines.some(({ raw, program }) => program === 'etcd' || IS_SPECIFIC.test(raw))) return undefined;
   // curl has the CA that this client lacks.
   if (id === 'client-without-ca' && readTypedCommands(evidence.lines).isReachedWithCa) return undefined;

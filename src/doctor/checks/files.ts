@@ -153,7 +153,7 @@ function findCrlProblem(file: FileEvidence): Problem {
   if (file.crl !== undefined || file.form === 'oversized') return undefined;
   // DER is the right format here, so its usual explanation ("etcd reads PEM") does not apply.
   if (file.form === 'der') return ['crl-not-readable', t`is damaged or is not a revocation list`];
-  return ['crl-not-readable', t`holds no revocation list${damageOf(file)}`];
+  return ['crl-not-readable', t`holds no revocation list${formatDamage(file)}`];
 }
 
 /** Characters that a shell removes, but an environment file keeps. */
@@ -171,8 +171,8 @@ const FORMS: Record<NonNullable<FileEvidence['form']>, string> = {
   binary: t`is binary, not PEM`,
   oversized: t`is larger than 1 MB, too large for a certificate or key`,
 };
-const damageOf = ({ damage }: FileEvidence): string => (damage === undefined ? '' : `: ${damage}`);
-const formatForm = (file: FileEvidence): string => `${FORMS[file.form ?? 'none']}${damageOf(file)}`;
+const formatDamage = ({ damage }: FileEvidence): string => (damage === undefined ? '' : `: ${damage}`);
+const formatForm = (file: FileEvidence): string => `${FORMS[file.form ?? 'none']}${formatDamage(file)}`;
 const formatBlocks = ({ blocks = [] }: FileEvidence): string => blocks.map((label) => `"${label}"`).join(', ');
 
 /** Key types for which Go has a TLS signature. */
@@ -184,7 +184,7 @@ function findKeyProblem(file: FileEvidence): Problem {
   if (key.encrypted) return ['key-not-parsable', t`is encrypted with a passphrase`];
   if (key.unread) return undefined;
   if (key.publicKey === undefined)
-    return ['key-not-parsable', t`holds ${formatBlocks(file)} that cannot be parsed${damageOf(file)}`];
+    return ['key-not-parsable', t`holds ${formatBlocks(file)} that cannot be parsed${formatDamage(file)}`];
   if (GO_KEYS.test(key.algorithm ?? 'ed25519')) return undefined;
   return ['key-kind-unsupported', t`holds a key of the unsupported type ${key.algorithm}`];
 }
@@ -210,7 +210,7 @@ function findCertificateProblem(file: FileEvidence, kind: 'certificate' | 'ca'):
     ];
   const [error = 'x509: malformed certificate'] = malformed;
   if (malformed.length === 0 && certificates.length > 0) return undefined;
-  return ['certificate-malformed', t`holds a certificate that Go cannot parse (${error})${damageOf(file)}`];
+  return ['certificate-malformed', t`holds a certificate that Go cannot parse (${error})${formatDamage(file)}`];
 }
 
 const listPairs = ({ client, members }: Evidence): { host: string; certificate: FileEvidence; key: FileEvidence }[] =>

@@ -24,19 +24,21 @@ const TRUST = new Set<Verdict['id']>([
 
 interface Refusal {
   handshake: Handshake;
-  sign: Verdict;
+  observation: Verdict;
 }
 
 export const checkHandshakes = memoize((evidence: Evidence): Verdict[] => {
   const refusals = simulateHandshakes(evidence).flatMap((handshake): Refusal[] => {
-    const signs = handshake.problems.flatMap((problem) => causeOf(evidence, handshake, problem) ?? []);
-    return signs
-      .filter(({ id }, index) => signs.findIndex((each) => each.id === id) === index)
-      .map((sign) => ({ handshake, sign }));
+    const observations = handshake.problems.flatMap((problem) => toVerdict(evidence, handshake, problem) ?? []);
+    return observations
+      .filter(({ id }, index) => observations.findIndex((each) => each.id === id) === index)
+      .map((observation) => ({ handshake, observation }));
   });
-  return refusals.map(({ handshake, sign }) => {
-    const alike = refusals.filter((each) => each.sign.id === sign.id);
-    return TRUST.has(sign.id) ? { ...sign, hosts: [blamed(evidence, alike, handshake)] } : sign;
+  return refusals.map(({ handshake, observation }) => {
+    const alike = refusals.filter((each) => each.observation.id === observation.id);
+    return TRUST.has(observation.id)
+      ? { ...observation, hosts: [chooseBlamedHost(evidence, alike, handshake)] }
+      : observation;
   });
 });
 
@@ -47,7 +49,11 @@ export const isShownByHandshakes = (evidence: Evidence, ids: readonly Verdict['i
  * The side at fault is the one that fails with more of its counterparts, relative to their number; if equal, the one with more
  * refused handshakes in both directions, else the presenter.
  */
-function blamed(evidence: Evidence, refusals: readonly Refusal[], { presenter, verifier, port }: Handshake): string {
+function chooseBlamedHost(
+  evidence: Evidence,
+  refusals: readonly Refusal[],
+  { presenter, verifier, port }: Handshake,
+): string {
   const othersOf = (host: string, handshakes: readonly Handshake[]): number =>
     new Set(
       handshakes
@@ -63,7 +69,7 @@ function blamed(evidence: Evidence, refusals: readonly Refusal[], { presenter, v
   return countRefused(verifier) > countRefused(presenter) ? verifier : presenter;
 }
 
-function causeOf(evidence: Evidence, handshake: Handshake, problem: VerifyProblem): Verdict | undefined {
+function toVerdict(evidence: Evidence, handshake: Handshake, problem: VerifyProblem): Verdict | undefined {
   const { presented, presenter, verifier, port, purpose, trusted, name } = handshake;
   const make: Make = (id, more = {}) => ({
     id,
@@ -85,11 +91,11 @@ function causeOf(evidence: Evidence, handshake: Handshake, problem: VerifyProble
     case 'not-yet-valid':
     case 'ca-expired':
     case 'ca-not-yet-valid':
-      return dateCause(evidence, handshake, problem.code, make);
+      return explainDateProblem(evidence, handshake, problem.code, make);
     case 'no-san':
-      return make('certificate-without-san', { text: nameText(handshake, evidence) });
+      return make('certificate-without-san', { text: describeNameMismatch(handshake, evidence) });
     case 'name-mismatch':
-      return make(nameCause(handshake), { text: nameText(handshake, evidence) });
+      return make(classifyNameMismatch(handshake), { text: describeNameMismatch(handshake, evidence) });
     case 'incompatible-usage':
       if (isAllowedByLeaf(handshake)) return make('ca-usage-limited', findLimitedCa(handshake));
       if (purpose === 'server') return make('peer-without-server-auth');
@@ -98,7 +104,9 @@ function causeOf(evidence: Evidence, handshake: Handshake, problem: VerifyProble
     case 'issuer-key-usage':
       return make('ca-not-a-ca', trusted && { values: { file: trusted.path ?? '', host: formatSide(verifier) } });
     case 'bad-signature':
-      return make('ca-same-name-other-key', { text: [formatRefusal(handshake, problem), ...fingerprints(handshake)] });
+      return make('ca-same-name-other-key', {
+        text: [formatRefusal(handshake, problem), ...describeFingerprints(handshake)],
+      });
     case 'weak-signature':
     case 'path-length':
     case 'name-constraint':
@@ -126,7 +134,7 @@ function findLimitedCa({ presented, trusted, purpose }: Handshake): Partial<Verd
   return place === undefined ? {} : { hosts: [place.host], values: { ...locate(place), host: formatSide(place.host) } };
 }
 
-function dateCause(evidence: Evidence, handshake: Handshake, code: VerifyCode, make: Make): Verdict {
+function explainDateProblem(evidence: Evidence, handshake: Handshake, code: VerifyCode, make: Make): Verdict {
   const { verifier, presented, trusted, now } = handshake;
   const off = getHostClockError(evidence, verifier);
   const atTrueTime = off === 0 ? handshake.problems : verifyHandshake(handshake, getTrueTime(evidence));
@@ -139,7 +147,7 @@ function dateCause(evidence: Evidence, handshake: Handshake, code: VerifyCode, m
   }
   if (code === 'expired' || code === 'not-yet-valid')
     return make(code === 'expired' ? 'certificate-expired' : 'certificate-not-yet-valid', {
-      text: t`${presented.label} is valid ${datesOf(presented.certificates[0])}, but the time of ${formatSide(verifier)} is ${formatTime(now)}.`,
+      text: t`${presented.label} is valid ${formatValidity(presented.certificates[0])}, but the time of ${formatSide(verifier)} is ${formatTime(now)}.`,
     });
   const cas = [...(trusted?.certificates ?? []), ...presented.certificates.slice(1)];
   const bad = cas.find((each) => getValidity(each, now) !== 'valid');
@@ -147,17 +155,17 @@ function dateCause(evidence: Evidence, handshake: Handshake, code: VerifyCode, m
   const place = inTrusted && trusted !== undefined ? trusted : presented;
   return make(code === 'ca-expired' ? 'ca-expired' : 'certificate-not-yet-valid', {
     hosts: [place.host],
-    text: t`The CA ${bad?.subject ?? ''} in ${place.label} is valid ${datesOf(bad)}, but the time of ${formatSide(verifier)} is ${formatTime(now)}.`,
+    text: t`The CA ${bad?.subject ?? ''} in ${place.label} is valid ${formatValidity(bad)}, but the time of ${formatSide(verifier)} is ${formatTime(now)}.`,
     values: { ...locate(place), host: formatSide(place.host) },
   });
 }
 
-const datesOf = (certificate: { notBefore: number; notAfter: number } | undefined): string =>
+const formatValidity = (certificate: { notBefore: number; notAfter: number } | undefined): string =>
   certificate === undefined
     ? t`at another time`
     : t`from ${formatTime(certificate.notBefore)} to ${formatTime(certificate.notAfter)}`;
 
-function nameCause({ presented, name, port }: Handshake): Verdict['id'] {
+function classifyNameMismatch({ presented, name, port }: Handshake): Verdict['id'] {
   const [leaf] = presented.certificates;
   if (leaf?.dnsNames.includes(`${name}.`)) return 'san-trailing-dot';
   if (leaf?.isCa && presented.certificates.some(({ isCa }) => !isCa)) return 'certificate-order';
@@ -165,7 +173,7 @@ function nameCause({ presented, name, port }: Handshake): Verdict['id'] {
   return port === 'peer' ? 'peer-san-missing' : 'server-san-missing';
 }
 
-function nameText({ presented, name, verifier, presenter }: Handshake, { members }: Evidence): string {
+function describeNameMismatch({ presented, name, verifier, presenter }: Handshake, { members }: Evidence): string {
   const [leaf] = presented.certificates;
   const names = [...(leaf?.dnsNames ?? []), ...(leaf?.ipAddresses ?? [])];
   const has =
@@ -178,11 +186,11 @@ function nameText({ presented, name, verifier, presenter }: Handshake, { members
   );
   const whose =
     owners.length === 1 && owners[0]?.name !== presenter ? t`: it is the certificate of ${owners[0]?.name}` : '';
-  return t`${presented.label} ${has}${whose}; ${formatSide(verifier)} dials ${name ?? ''}${almost(leaf?.dnsNames ?? [], name ?? '')}.`;
+  return t`${presented.label} ${has}${whose}; ${formatSide(verifier)} dials ${name ?? ''}${explainNearMatch(leaf?.dnsNames ?? [], name ?? '')}.`;
 }
 
 /** Explains a name that looks right but does not count for Go. */
-function almost(dnsNames: readonly string[], name: string): string {
+function explainNearMatch(dnsNames: readonly string[], name: string): string {
   const near = dnsNames.find(
     (each) =>
       each
@@ -197,7 +205,7 @@ function almost(dnsNames: readonly string[], name: string): string {
 }
 
 /** The fingerprints and keys of the two CAs of the same name. */
-function fingerprints({ presented, trusted }: Handshake): string[] {
+function describeFingerprints({ presented, trusted }: Handshake): string[] {
   const top = presented.certificates.at(-1);
   const same = trusted?.certificates.find(({ subject }) => subject === top?.issuer);
   if (top === undefined || same === undefined || trusted === undefined) return [];

@@ -8,7 +8,7 @@ import type { DialEvidence, Evidence, LogLine, MemberEvidence } from '../evidenc
 export const inPastedText =
   (check: Check): Check =>
   (evidence) =>
-    evidence.door === 'lines' ? check(evidence) : [];
+    evidence.source === 'lines' ? check(evidence) : [];
 
 /** An observation that rests on one line. */
 export const citeLine = (line: LogLine): Pick<Observation, 'text' | 'hosts' | 'lines'> => ({

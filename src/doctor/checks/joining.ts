@@ -22,8 +22,8 @@ export const NEVER_LED = /\[logterm: 1, index: (?<size>[2-9])\] sent (?:Msg(?:Pr
 export const hasNeverLed = judgeOnce((lines) => lines.some(({ raw }) => NEVER_LED.test(raw)));
 
 /** The user asks for help, and the member list is the only evidence. */
-export const isListAllThereIs = ({ lines, told = [] }: Evidence): boolean =>
-  told.some(({ event }) => event === 'complains' || event === 'asks') &&
+export const isListAllThereIs = ({ lines, userContext = [] }: Evidence): boolean =>
+  userContext.some(({ event }) => event === 'complains' || event === 'asks') &&
   !lines.some(
     ({ raw, error, level }) =>
       error !== '' ||
@@ -65,8 +65,8 @@ const OF_KUBEADM: Remedy = {
 };
 
 /** The user says that a second member was just added to a single-member cluster, and it does not run. */
-export const detectJoinedAndGone: Check = inPastedText(({ lines, told = [] }) => {
-  const added = told.find(({ event }) => event === 'member-added');
+export const detectJoinedAndGone: Check = inPastedText(({ lines, userContext = [] }) => {
+  const added = userContext.find(({ event }) => event === 'member-added');
   const asking = lines.find(({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request to/.test(raw));
   if (added === undefined || asking === undefined || !isWithoutOnlyOther(lines)) return [];
   const isOfKubeadm = lines.some(({ raw }) =>

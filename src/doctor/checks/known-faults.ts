@@ -27,7 +27,7 @@ function findRelease({ host, at, lastAt = at }: LogLine, evidence: Evidence, fau
   });
   const member = findMember(evidence, host ?? '');
   const own = logged.at(-1) ?? (member && getEtcdVersion(member));
-  const named = evidence.door === 'lines' ? listBlamedReleases(evidence) : [];
+  const named = evidence.source === 'lines' ? listBlamedReleases(evidence) : [];
   const release = own ?? named.find((each) => faults.some((fault) => isAffected(fault, each))) ?? named[0];
   return release === undefined ? undefined : { release, isOwn: own !== undefined };
 }

@@ -189,8 +189,8 @@ function checkPeerUrl(member: MemberEvidence, evidence: Evidence): Found {
 }
 
 /** A learner is a problem only if it is the only endpoint: next to voting members clients use those. */
-function checkLearner({ name, sample }: MemberEvidence, { door, members }: Evidence): Found {
-  const alone = door === 'endpoints' && members.every((each) => each.sample?.isLearner === true);
+function checkLearner({ name, sample }: MemberEvidence, { source, members }: Evidence): Found {
+  const alone = source === 'endpoints' && members.every((each) => each.sample?.isLearner === true);
   if (sample?.isLearner !== true || !(alone || !sample.healthy)) return undefined;
   const text = t`${name} is a learner: it refuses linearizable reads and writes until it is promoted.`;
   return ['learner', alone ? t`${text} No other member is an endpoint here.` : text];

@@ -82,7 +82,7 @@ const GIVES_CA =
 const UNKNOWN = /certificate signed by unknown authority|unable to get local issuer|certificate verify failed/;
 
 /** The client was given the CA of the Kubernetes API instead of etcd's. */
-function detectForeignCa({ door, lines }: Evidence): Verdict | [] {
+function detectForeignCa({ source, lines }: Evidence): Verdict | [] {
   const refused = lines.filter(
     ({ raw, side, program }) => program !== 'etcd' && side !== 'acceptor' && UNKNOWN.test(raw) && !/:6443\b/.test(raw),
   );
@@ -93,7 +93,7 @@ function detectForeignCa({ door, lines }: Evidence): Verdict | [] {
   for (const { line, path } of given)
     for (const [pattern, own] of FOREIGN) {
       const folder = pattern.exec(path)?.groups?.folder;
-      if (folder === undefined || refused.length === 0 || door !== 'lines') continue;
+      if (folder === undefined || refused.length === 0 || source !== 'lines') continue;
       return {
         id: 'wrong-ca',
         title: t`The client was given the CA of Kubernetes, and etcd has another one`,
@@ -119,7 +119,7 @@ const CERTIFICATE = /--cert-file\b|ETCDCTL_CERT_FILE=/;
 const TODAYS = /--cacert\b|ETCDCTL_CACERT=|ETCDCTL_CERT=/;
 
 /** etcdctl with API v2 has different flags and variables for its TLS files. */
-function detectOldEtcdctl({ door, lines }: Evidence): Verdict | [] {
+function detectOldEtcdctl({ source, lines }: Evidence): Verdict | [] {
   const find = (kind: 'unknown' | 'refused'): LogLine[] =>
     lines.filter(({ raw, program }) => program !== 'etcd' && REFUSED.exec(raw)?.groups?.[kind] !== undefined);
   const typed = lines.filter(({ isProse }) => isProse !== true);
@@ -127,7 +127,7 @@ function detectOldEtcdctl({ door, lines }: Evidence): Verdict | [] {
   const [id, refused, isGiven] = has(CA)
     ? (['client-without-certificate', find('refused'), has(CERTIFICATE)] as const)
     : (['client-without-ca', find('unknown'), false] as const);
-  if (door !== 'lines' || refused.length === 0 || isGiven) return [];
+  if (source !== 'lines' || refused.length === 0 || isGiven) return [];
   const isOfToday = has(TODAYS);
   return {
     id,
@@ -153,7 +153,7 @@ function detectOldEtcdctl({ door, lines }: Evidence): Verdict | [] {
 }
 
 /** Most specific first. Only the first check that finds something counts. */
-const RULES: readonly ((evidence: Evidence) => Verdict | Verdict[])[] = [
+const CHECKS: readonly ((evidence: Evidence) => Verdict | Verdict[])[] = [
   detectChangingAnswers,
   detectForeignCa,
   detectOldEtcdctl,
@@ -161,7 +161,7 @@ const RULES: readonly ((evidence: Evidence) => Verdict | Verdict[])[] = [
 ];
 
 export const checkPastedClients = memoize((evidence): Verdict[] =>
-  evidence.door === 'lines'
-    ? (RULES.map((rule) => [rule(evidence)].flat()).find(({ length }) => length > 0) ?? [])
+  evidence.source === 'lines'
+    ? (CHECKS.map((rule) => [rule(evidence)].flat()).find(({ length }) => length > 0) ?? [])
     : [],
 );

@@ -92,8 +92,8 @@ const ADD_NAME: Readonly<Record<Tool, string>> = {
 };
 
 /** Refusals without a reason; [] if another line names one. */
-const listRefusals = ({ door, lines }: Evidence): LogLine[] =>
-  door !== 'lines' || lines.some(({ raw, isProse }) => isProse !== true && /\bx509: /.test(raw))
+const listRefusals = ({ source, lines }: Evidence): LogLine[] =>
+  source !== 'lines' || lines.some(({ raw, isProse }) => isProse !== true && /\bx509: /.test(raw))
     ? []
     : lines.filter(({ raw }) => BAD.test(raw));
 

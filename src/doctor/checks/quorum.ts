@@ -15,11 +15,11 @@ interface QuorumVerdict {
 }
 
 export const evaluateQuorum = memoize((evidence: Evidence): QuorumVerdict => {
-  const { at: now, door, members } = evidence;
+  const { at: now, source, members } = evidence;
   const samples = members.flatMap(({ sample }) => sample ?? []);
   if (samples.length === 0) return {};
   const known = getMemberList(evidence);
-  const options = { now, ...(known.length > 0 && { known }), ...(door === 'profile' && { expected: members }) };
+  const options = { now, ...(known.length > 0 && { known }), ...(source === 'profile' && { expected: members }) };
   const health = evaluateHealth(samples, options);
   return {
     health,

@@ -102,7 +102,7 @@ interface Decision {
 }
 
 /** @returns undefined if another rule knows the reason */
-function judge(refusal: NameRefusal, shared: ReadonlySet<string>): Decision | undefined {
+function decide(refusal: NameRefusal, shared: ReadonlySet<string>): Decision | undefined {
   const { line, names, wanted, isByAcceptor, isLookup } = refusal;
   if (isOfPeers(refusal) && shared.has(toKey(refusal))) return { id: 'certificate-of-other-member' };
   if (isByAcceptor) {
@@ -124,13 +124,13 @@ function judge(refusal: NameRefusal, shared: ReadonlySet<string>): Decision | un
 export function matchRefusedNames(lines: readonly LogLine[], evidence: Evidence): RuleMatch[] {
   const all = lines.flatMap((line) => readRefusal(line) ?? []);
   const shared = listShared(all, evidence);
-  const judged = all.flatMap((refusal) => {
-    const verdict = judge(refusal, shared);
+  const decided = all.flatMap((refusal) => {
+    const verdict = decide(refusal, shared);
     if (verdict === undefined) return [];
     const { host, remote } = refusal.line;
     return [{ refusal, verdict, host: verdict.blames === 'printer' ? host : remote }];
   });
-  return [...groupBy(judged, ({ verdict, host }) => `${verdict.id} ${host}`).values()].flatMap((group) => {
+  return [...groupBy(decided, ({ verdict, host }) => `${verdict.id} ${host}`).values()].flatMap((group) => {
     const [first] = group;
     if (first === undefined) return [];
     const { refusal, verdict, host } = first;

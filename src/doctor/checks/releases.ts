@@ -38,9 +38,9 @@ export const WORKS =
 const IS_FINE = /(?<![\w.])v?(?<release>[23]\.\d\.\d{1,2}) (?:still )?(?:works|worked|is (?:fine|ok))\b/i;
 
 /** Releases that the text names, without those that an upgrade has replaced, and those that work. */
-export function listBlamedReleases({ lines, told = [] }: Pick<Evidence, 'lines' | 'told'>): string[] {
+export function listBlamedReleases({ lines, userContext = [] }: Pick<Evidence, 'lines' | 'userContext'>): string[] {
   const cleared = [
-    ...told.flatMap(({ versions }) => versions?.from ?? []),
+    ...userContext.flatMap(({ versions }) => versions?.from ?? []),
     ...lines.flatMap(({ raw, isProse }) =>
       isProse ? [WORKS, IS_FINE].flatMap((pattern) => pattern.exec(raw)?.groups?.release ?? []) : [],
     ),
@@ -54,11 +54,14 @@ export const hasReleaseBefore = (lines: readonly LogLine[], release: string): bo
 /** Output that shows the running release. Prose may also name the one before an upgrade. */
 const RUNS = /\betcd(?:-(?:amd64|arm64))?:v?(?<tag>\d\.\d+\.\d+)|\betcd Version: (?<log>\d\.\d+\.\d+)/;
 
-export const findRunningRelease = ({ lines, told = [] }: Pick<Evidence, 'lines' | 'told'>): string | undefined => {
+export const findRunningRelease = ({
+  lines,
+  userContext = [],
+}: Pick<Evidence, 'lines' | 'userContext'>): string | undefined => {
   const running = lines.map(({ raw }) => RUNS.exec(raw)?.groups).findLast((each) => each !== undefined);
   const named = listNamedReleases(lines);
   // After an upgrade the newer one runs.
-  const changed = told.findLast(({ versions }) => versions?.to !== undefined && named.includes(versions.to))?.versions
-    ?.to;
+  const changed = userContext.findLast(({ versions }) => versions?.to !== undefined && named.includes(versions.to))
+    ?.versions?.to;
   return running?.tag ?? running?.log ?? changed ?? (named.length === 1 ? named[0] : undefined);
 };

@@ -52,11 +52,11 @@ export const MEANT_VARIABLES =
     .split(' ')
     .map(toVariableName);
 /** At most one wrong letter in four, and three in total. */
-const mostSlips = (meant: string): number => Math.min(3, Math.floor((meant.length - 'ETCD_'.length) / 4));
+const getMaxTypos = (meant: string): number => Math.min(3, Math.floor((meant.length - 'ETCD_'.length) / 4));
 
 /** Other variables with this prefix, such as ETCD_ENDPOINTS, are harmless. */
 const isMisspelt = (name: string): boolean =>
-  MEANT_VARIABLES.some((meant) => name !== meant && countEdits(name, meant) <= mostSlips(meant));
+  MEANT_VARIABLES.some((meant) => name !== meant && countEdits(name, meant) <= getMaxTypos(meant));
 
 /** Whether an unknown variable was meant for etcd: misspelled, without its last word, or a setting of another release. */
 export const isMeantForEtcd = (variable: string): boolean =>

@@ -1,7 +1,9 @@
 /** Checks how etcd treats the client: its certificate, one real request, and the limits of its program. */
+
 import { isIP } from 'node:net';
 import { formatSome } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
+import type { CauseId } from '../causes/ids.ts';
 import { acceptsCommonName, describeDates, findServerDateFault, isVerified, provideName } from './check-server.ts';
 import type { ClientFileEvidence, ClientTest, Probe } from './evidence.ts';
 import {
@@ -134,7 +136,7 @@ export const checkRequest: ClientCheck = (test, probe) => {
   const { status, text } = 'status' in answer ? answer : { status: 0, text: '' };
   if (answer.kind === 'ok' || REFUSES_COMMON_NAME.test(text) || IS_DENIED.test(text)) return undefined;
   const address = formatProbeAddress(probe);
-  const ofServer = (id: string, title: string, fact: string, words: string): Failure => ({
+  const ofServer = (id: CauseId, title: string, fact: string, words: string): Failure => ({
     ...{ id, title, fact, certainty: 'likely', isOnServer: true },
     fix: fixServer(test, words),
   });

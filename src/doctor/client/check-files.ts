@@ -1,6 +1,8 @@
 /** The checks of a client's own files: readable, each in its role, and a key that belongs to the certificate. */
+
 import { t } from '../../base/language.ts';
 import { quoteAll } from '../../base/quote.ts';
+import type { CauseId } from '../causes/ids.ts';
 import { type ClientFileEvidence, type ClientFileRole, type ClientTest, FILE_ROLES, type Probe } from './evidence.ts';
 import {
   type ClientCheck,
@@ -108,7 +110,7 @@ function describeContent({ path, form, blocks = [], damage, certificates: [first
 const findWrongContent: FileCheck = (test, probe, role, file) => {
   const { config, files } = test;
   const { name } = config.program;
-  const fail = (id: string, title: string, fix = replaceFile(test, probe, role), fact = describeContent(file)) => ({
+  const fail = (id: CauseId, title: string, fix = replaceFile(test, probe, role), fact = describeContent(file)) => ({
     id,
     title,
     fact,

@@ -11,6 +11,7 @@ import { isCommonNameMatch, isValidForHost } from '../../pki/hostname.ts';
 import { toPem } from '../../pki/pem.ts';
 import type { VerifyCode } from '../../pki/problems.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
+import type { CauseId } from '../causes/ids.ts';
 import type { ClientTest, Probe } from './evidence.ts';
 import {
   type ClientCheck,
@@ -39,7 +40,7 @@ function getRoots({ files, config, systemCas = '' }: ClientTest, { port }: Probe
 }
 
 /** Faults of a chain that leads to a trusted CA. */
-const CHAIN_CAUSES: Partial<Record<VerifyCode, string>> = {
+const CHAIN_CAUSES: Partial<Record<VerifyCode, CauseId>> = {
   'weak-signature': 'weak-signature',
   'issuer-not-ca': 'ca-not-a-ca',
   'issuer-key-usage': 'ca-not-a-ca',
@@ -55,10 +56,11 @@ export const checkChain: ClientCheck = (test, probe) => {
   const roots = getRoots(test, probe);
   const problems = roots === '' ? undefined : listChainProblems(test, probe, roots);
   const unfit = problems?.find(({ code }) => code in CHAIN_CAUSES);
+  const id = unfit && CHAIN_CAUSES[unfit.code];
   const isUnknown = problems?.some(({ code }) => code === 'unknown-authority') ?? true;
-  if (unfit !== undefined && !(isUnknown && unfit.code === 'incompatible-usage'))
+  if (unfit && id && !(isUnknown && unfit.code === 'incompatible-usage'))
     return {
-      id: CHAIN_CAUSES[unfit.code] ?? unfit.code,
+      id,
       title: t`${name} refuses etcd’s certificate`,
       fact: unfit.message,
       isOnServer: true,
@@ -91,7 +93,7 @@ export const checkChain: ClientCheck = (test, probe) => {
 function describeMissingCa(test: ClientTest, probe: Probe): Failure {
   const { program, ignored } = test.config;
   const misplaced = ignored.find(({ role }) => role === 'ca');
-  const failure = { id: 'client-without-ca', title: t`${program.name} has no CA file for etcd` };
+  const failure = { id: 'client-without-ca' as const, title: t`${program.name} has no CA file for etcd` };
   if (misplaced !== undefined)
     return {
       ...failure,
@@ -125,7 +127,7 @@ function findMissingIntermediate(test: ClientTest, probe: Probe): Failure | unde
   const { ca, certificate } = test.files;
   const issuer = getServerIssuer(probe);
   const failure = {
-    id: 'intermediate-missing',
+    id: 'intermediate-missing' as const,
     title: t`etcd does not send its intermediate CA`,
     fact: t`Its certificate was signed by "${issuer}", which is neither sent nor in this file.`,
     setting: test.config.ca,

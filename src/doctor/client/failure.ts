@@ -1,8 +1,10 @@
 /** What a check returns, and the parts that many fixes share. */
+
 import { posix } from 'node:path';
 import { t } from '../../base/language.ts';
 import { quote, quoteAll } from '../../base/quote.ts';
 import type { CertificateInfo } from '../../pki/types.ts';
+import type { CauseId } from '../causes/ids.ts';
 import type { Certainty, Edit } from '../types.ts';
 import type { ClientFileRole, ClientTest, Probe } from './evidence.ts';
 import type { ClientChange, ClientConfig, ClientSetting } from './types.ts';
@@ -18,8 +20,7 @@ export interface Remedy {
 }
 
 export interface Failure {
-  /** Id of the cause. */
-  id: string;
+  id: CauseId;
   /** Default: proved. */
   certainty?: Certainty;
   title: string;

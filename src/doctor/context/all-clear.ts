@@ -35,12 +35,15 @@ export const showsHealth = ({ lines }: Pick<Evidence, 'lines'>): boolean =>
  * Finds the user's complaints. A question alone may be about something harmless.
  * @returns the possible causes that they suggest
  */
-export function matchComplaints({ told = [] }: Pick<Evidence, 'told'>, causes: readonly Cause[]): RuleMatch[] {
-  const trouble = told.filter(({ event }) => event === 'complains' || event === 'repeats');
+export function matchComplaints(
+  { userContext = [] }: Pick<Evidence, 'userContext'>,
+  causes: readonly Cause[],
+): RuleMatch[] {
+  const trouble = userContext.filter(({ event }) => event === 'complains' || event === 'repeats');
   if (trouble.length === 0) return [];
   const restarts = trouble.some(({ event, quote }) => event === 'repeats' && RESTARTS.test(quote));
-  const suggested = suggestCauses(causes, { told });
+  const suggested = suggestCauses(causes, { userContext });
   const ids: CauseId[] = restarts ? ['service-restarts'] : suggested.length > 0 ? suggested : [NOT_SHOWN];
-  const evidence = unique(told.filter(({ event }) => event !== 'asks').map(quoteStatement)).slice(0, MAX_QUOTES);
+  const evidence = unique(userContext.filter(({ event }) => event !== 'asks').map(quoteStatement)).slice(0, MAX_QUOTES);
   return ids.map((id) => ({ id, certainty: 'possible', hosts: [], evidence }));
 }

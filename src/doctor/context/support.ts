@@ -7,17 +7,17 @@ import type { Cause } from '../causes/types.ts';
 import type { Evidence } from '../evidence.ts';
 import type { UserEvent, UserStatement } from './types.ts';
 
-type Context = Pick<Evidence, 'told'>;
+type Context = Pick<Evidence, 'userContext'>;
 
 export const quoteStatement = ({ quote }: UserStatement): string => t`You write: "${quote}"`;
 
 /** Quotes the user's sentences about events that lead to the cause. */
-export const listSupport = ({ suggestedBy = {} }: Cause, { told = [] }: Context): string[] =>
-  told.filter(({ event }) => event in suggestedBy).map(quoteStatement);
+export const listSupport = ({ suggestedBy = {} }: Cause, { userContext = [] }: Context): string[] =>
+  userContext.filter(({ event }) => event in suggestedBy).map(quoteStatement);
 
 /** The cause's best rank for any event that the user mentions; undefined if none suggests it. */
-export function findSupportRank(cause: Cause | undefined, { told = [] }: Context): number | undefined {
-  const ranks = told.flatMap(({ event }) => cause?.suggestedBy?.[event] ?? []);
+export function findSupportRank(cause: Cause | undefined, { userContext = [] }: Context): number | undefined {
+  const ranks = userContext.flatMap(({ event }) => cause?.suggestedBy?.[event] ?? []);
   return ranks.length === 0 ? undefined : Math.min(...ranks);
 }
 
@@ -26,8 +26,8 @@ const DECISIVE_EVENTS: readonly UserEvent[] = ['address-changed', 'restored', 'd
 const MAX_SUGGESTED = 3;
 
 /** The likeliest consequences of the events that the user mentions. */
-export function suggestCauses(causes: readonly Cause[], { told = [] }: Context): CauseId[] {
-  const ids = DECISIVE_EVENTS.filter((event) => told.some((each) => each.event === event)).flatMap((event) =>
+export function suggestCauses(causes: readonly Cause[], { userContext = [] }: Context): CauseId[] {
+  const ids = DECISIVE_EVENTS.filter((event) => userContext.some((each) => each.event === event)).flatMap((event) =>
     causes
       .flatMap(({ id, suggestedBy }) => (suggestedBy?.[event] === undefined ? [] : { id, rank: suggestedBy[event] }))
       .toSorted((a, b) => a.rank - b.rank)

@@ -29,14 +29,19 @@ export function findContradiction(
 }
 
 /** Whether a symptom ended with its contradicted cause: both are about the same host, and the contradiction comes after both. */
-export function isOverWith(cause: RuleMatch, sign: RuleMatch, evidence: Evidence, causes: readonly Cause[]): boolean {
+export function isOverWith(
+  cause: RuleMatch,
+  symptom: RuleMatch,
+  evidence: Evidence,
+  causes: readonly Cause[],
+): boolean {
   const hosts = (cause.lines ?? []).map((line) => nameSubject(cause, line, evidence));
-  const isSame = (sign.lines ?? []).every((line) => {
+  const isSame = (symptom.lines ?? []).every((line) => {
     // An alert comes from the other end, which may be at fault itself.
-    const ends = [nameSubject(sign, line, evidence), isAlert(line) ? nameHost(line.remote, evidence) : undefined];
+    const ends = [nameSubject(symptom, line, evidence), isAlert(line) ? nameHost(line.remote, evidence) : undefined];
     return ends.some((host) => host !== undefined && hosts.includes(host));
   });
-  return isSame && findContradiction(findCause(causes, cause.id) ?? {}, cause, evidence, sign.lines) !== undefined;
+  return isSame && findContradiction(findCause(causes, cause.id) ?? {}, cause, evidence, symptom.lines) !== undefined;
 }
 
 const isAlert = ({ error, remote }: LogLine): boolean => remote !== undefined && error.startsWith('remote error: ');

@@ -76,8 +76,8 @@ function runChecks({ id, checks = [], covers = [] }: Detectable, evidence: Evide
 }
 
 /** Pasted settings may differ from those on the host. */
-const doubtPastedFact = (match: RuleMatch, { door }: Evidence): RuleMatch =>
-  door === 'lines' && match.certainty === 'proved' && match.lines === undefined
+const doubtPastedFact = (match: RuleMatch, { source }: Evidence): RuleMatch =>
+  source === 'lines' && match.certainty === 'proved' && match.lines === undefined
     ? { ...match, certainty: 'likely' }
     : match;
 

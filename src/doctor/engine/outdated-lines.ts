@@ -34,8 +34,8 @@ export const isAllWell = ({ members, dials }: Evidence): boolean =>
   dials.every(({ stage }) => stage === 'ok');
 
 export function dropOutdatedLines(evidence: Evidence): Evidence {
-  const { door, members, dials, lines, at, changedAt = 0 } = evidence;
-  if (door === 'lines') return evidence;
+  const { source, members, dials, lines, at, changedAt = 0 } = evidence;
+  if (source === 'lines') return evidence;
   const isWell = isAllWell(evidence);
   const endOf = isWell ? () => at - REPEAT_INTERVAL_MS : (line: LogLine) => findEnd(evidence, line);
   const started = isWell ? members.map(({ name }) => findStart(evidence, name) + STARTUP_MS) : [];

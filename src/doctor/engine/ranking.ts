@@ -31,12 +31,12 @@ export function rankFindings(findings: readonly Finding[], causes: readonly Caus
 const isRootOf = (causes: readonly Cause[], from: string, to: string): boolean =>
   listConsequences(causes, from).has(to) && !listConsequences(causes, to).has(from);
 
-const known = new WeakMap<readonly Cause[], Map<string, ReadonlySet<string>>>();
+const consequenceCache = new WeakMap<readonly Cause[], Map<string, ReadonlySet<string>>>();
 
 /** Returns direct and indirect consequences. */
 function listConsequences(causes: readonly Cause[], from: string): ReadonlySet<string> {
-  const found = known.get(causes) ?? new Map<string, ReadonlySet<string>>();
-  known.set(causes, found);
+  const found = consequenceCache.get(causes) ?? new Map<string, ReadonlySet<string>>();
+  consequenceCache.set(causes, found);
   const before = found.get(from);
   if (before !== undefined) return before;
   const all = new Set(findCause(causes, from)?.leadsTo);
@@ -115,12 +115,12 @@ export function listFatalCauses(
 export function preferMeasuredCauses(
   findings: readonly Finding[],
   { checked, fatal }: { checked: readonly RuleMatch[]; fatal: ReadonlySet<string> },
-  { door }: Evidence,
+  { source }: Evidence,
   causes: readonly Cause[],
 ): Finding[] {
   const certain = new Set<string>(checked.flatMap(({ id, certainty }) => (certainty === 'proved' ? id : [])));
   const proved = findings.filter(({ id }) => certain.has(id));
-  if (door === 'lines' || proved.length === 0) return [...findings];
+  if (source === 'lines' || proved.length === 0) return [...findings];
   return findings.flatMap((finding) => {
     // A root cause of a measured one is current, too.
     const isRoot = finding.certainty === 'proved' && proved.some(({ id }) => isRootOf(causes, finding.id, id));

@@ -15,7 +15,7 @@ const MAX_PASTE_LINES = 1000;
 
 /** Returns error lines that no observation explains, and what to gather. */
 export function collectUnknownLines(
-  { door, lines, manager, members }: Evidence,
+  { source, lines, manager, members }: Evidence,
   observations: readonly RuleMatch[],
   unexplained: readonly string[],
 ): Diagnosis['unknown'] {
@@ -29,7 +29,7 @@ export function collectUnknownLines(
   const printed = lines.filter((line) => !line.isProse && !line.isSetting && !isJoined(line));
   const bad = printed.filter((line) => mentionsTrouble(line) && !isKnown(line) && !WITH_OUTPUT.test(line.raw));
   // A log without any known line is not a clean result.
-  const isRead = observations.length > 0 || door !== 'lines' || lines.some(isUnderstood);
+  const isRead = observations.length > 0 || source !== 'lines' || lines.some(isUnderstood);
   const open = bad.length > 0 || isRead ? bad : printed;
   if (open.length + unexplained.length === 0) return { lines: [], gather: [] };
   const advice = open.filter(({ message }) => ADVICE.test(message));

@@ -182,15 +182,15 @@ export interface Weight {
 
 /**
  * Measured connections say more than a text: only pasted lines are weighed.
- * @param sign the client's error that the cause would explain
+ * @param symptom the client's error that the cause would explain
  */
 export function weighCandidate(
   { id, family, suggestedByClient }: Pick<Cause, 'id' | 'family' | 'suggestedByClient'>,
   evidence: Evidence,
-  sign?: Pick<RuleMatch, 'id' | 'lines'>,
+  symptom?: Pick<RuleMatch, 'id' | 'lines'>,
 ): Weight {
-  if (evidence.door !== 'lines') return { verdict: 'open', evidence: [] };
-  const shown = { ...(sign && showFailed(sign)), ...readShown(evidence) };
+  if (evidence.source !== 'lines') return { verdict: 'open', evidence: [] };
+  const shown = { ...(symptom && showFailed(symptom)), ...readShown(evidence) };
   const [lacking, ...needed] = LACKS[id] ?? [];
   const present = lacking === undefined && TLS_FAMILIES.includes(family) ? ['dialled with TLS' as const] : needed;
   const lack = lacking && shown[lacking];

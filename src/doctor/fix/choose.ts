@@ -37,9 +37,9 @@ export function chooseFix(
   const sure = findings.filter(({ certainty }) => certainty !== 'possible');
   // If all findings are only possible, a replay still compares the hosts with the profile, and changes only differences.
   const isAutomatic = ({ fix: { by } }: Finding) => by !== undefined && (isSaved || !OF_PROFILE.includes(by));
-  const mendable = (sure.length > 0 ? sure : findings).filter((finding) => isRoot(finding, findings, isAutomatic));
+  const fixable = (sure.length > 0 ? sure : findings).filter((finding) => isRoot(finding, findings, isAutomatic));
   const by = (...ways: (Finding['fix']['by'] | undefined)[]): Finding[] =>
-    mendable.filter((finding) => isAutomatic(finding) && ways.includes(finding.fix.by));
+    fixable.filter((finding) => isAutomatic(finding) && ways.includes(finding.fix.by));
   const renewals = by('renew');
   const replays = by('replay', 'clock', ...OF_PROFILE, ...(hasMemberList ? (['peer-tls'] as const) : []));
   const due = renewals.filter(({ id }) => DUE.has(id));

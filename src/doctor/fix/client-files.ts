@@ -34,7 +34,7 @@ const KUBESPRAY: ClientFiles = {
   key: '/etc/ssl/etcd/ssl/admin-HOST-key.pem',
 };
 
-const ofRancher = (name: 'k3s' | 'rke2'): ClientFiles => {
+const getRancherFiles = (name: 'k3s' | 'rke2'): ClientFiles => {
   const folder = `/var/lib/rancher/${name}/server/tls/etcd`;
   return {
     owner: name === 'k3s' ? 'K3s' : 'RKE2',
@@ -54,13 +54,14 @@ const isOfKubeadm = judgeOnce((lines) =>
 );
 
 /** Only for pasted text. Undefined if unknown, or if etcdctl is preconfigured there (OpenShift, RKE). */
-export function findClientFiles(evidence: Pick<Evidence, 'door' | 'lines' | 'manager'>): ClientFiles | undefined {
+export function findClientFiles(evidence: Pick<Evidence, 'source' | 'lines' | 'manager'>): ClientFiles | undefined {
   const platforms = listPlatforms(evidence);
   const { kind, name = '' } = evidence.manager ?? {};
-  if (evidence.door !== 'lines' || platforms.includes('openshift') || platforms.includes('microk8s')) return undefined;
+  if (evidence.source !== 'lines' || platforms.includes('openshift') || platforms.includes('microk8s'))
+    return undefined;
   if (platforms.includes('minikube')) return MINIKUBE;
   if (platforms.includes('kubespray')) return KUBESPRAY;
-  if (kind === 'k3s') return ofRancher(name.startsWith('rke2') ? 'rke2' : 'k3s');
+  if (kind === 'k3s') return getRancherFiles(name.startsWith('rke2') ? 'rke2' : 'k3s');
   if (kind === 'k0s') return K0S;
   const isOther = kind === 'rke' || kind === 'etcd-manager' || kind === 'talos' || kind === 'windows';
   return !isOther && isOfKubeadm(evidence.lines) ? KUBEADM : undefined;

@@ -59,7 +59,7 @@ export function fillCommands<D extends Filled>(diagnosis: D, given: Evidence): D
     const files = namedFiles(finding, evidence, member);
     const fillAll = (commands: readonly string[]) =>
       unique(
-        commands.map((each) => onItsHost(filled(each, { said: text, evidence, member, files }), finding, member)),
+        commands.map((each) => onItsHost(fillCommand(each, { said: text, evidence, member, files }), finding, member)),
       ).filter((command) => command !== '');
     const { fix, withProfile } = finding;
     return {
@@ -147,7 +147,7 @@ type Slot = (value: string) => string;
 
 const SLOT = /\0(\d+)\0/g;
 
-function filled(command: string, { evidence, member, files, said }: Known): string {
+function fillCommand(command: string, { evidence, member, files, said }: Known): string {
   const values: string[] = [];
   const slot: Slot = (value) => `\0${values.push(quote(cleanLine(value))) - 1}\0`;
   const put = (text: string, word: RegExp, value: string | undefined): string =>
@@ -162,15 +162,15 @@ function filled(command: string, { evidence, member, files, said }: Known): stri
     text = put(text, /(?<=--cert )CERTIFICATE\b/, evidence.client?.certificate?.path);
     text = put(text, /(?<=--key )KEY\b/, evidence.client?.key?.path);
   }
-  if (member !== undefined) text = ofMember(text, member, evidence, slot);
-  text = ofManager(text, member === undefined ? evidence.manager : member.manager, said);
+  if (member !== undefined) text = fillMemberValues(text, member, evidence, slot);
+  text = adaptToManager(text, member === undefined ? evidence.manager : member.manager, said);
   if (member === undefined) text = put(text, /\/var\/lib\/etcd(?![\w-])/g, findLoggedDataDir(evidence.lines));
   text = put(text, /(?<=\s)FILE(?=\s|$)/g, files.any);
   if (/^etcdctl (?!--user|--help)/.test(text)) text = withClient(text, evidence, slot);
-  if (evidence.door === 'lines') text = inItsContainer(text, evidence);
-  if (evidence.door === 'lines' && runsWithPodman(evidence.lines))
+  if (evidence.source === 'lines') text = inItsContainer(text, evidence);
+  if (evidence.source === 'lines' && runsWithPodman(evidence.lines))
     text = text.replace(/\bdocker (?=[a-z])/g, 'podman ');
-  if (evidence.door === 'lines' && runsWithDocker(evidence.lines)) text = toDocker(text);
+  if (evidence.source === 'lines' && runsWithDocker(evidence.lines)) text = toDocker(text);
   return text.replace(SLOT, (_, index: string) => values[Number(index)] ?? '');
 }
 
@@ -184,7 +184,7 @@ const findLoggedDataDir = judgeOnce((lines) => {
   return others.length === 0 ? path : undefined;
 });
 
-function ofMember(command: string, member: MemberEvidence, evidence: Evidence, slot: Slot): string {
+function fillMemberValues(command: string, member: MemberEvidence, evidence: Evidence, slot: Slot): string {
   const { name, process, dataDir, peerUrl, clientUrl } = member;
   const listed = findListed(getMemberList(evidence), member);
   let text = command.replace(/https:\/\/ADDRESS:2380/g, () => (peerUrl ? slot(peerUrl) : 'https://ADDRESS:2380'));
@@ -243,7 +243,7 @@ function toWindows(command: string): string {
 }
 
 /** Adapts a command to the service manager. Returns '' if it does not apply. */
-function ofManager(command: string, manager: Manager | undefined, said: string): string {
+function adaptToManager(command: string, manager: Manager | undefined, said: string): string {
   const { kind, name = '' } = manager ?? {};
   if (isInitName(kind)) return command;
   if (kind === 'pod') return /^(?:kubectl|helm|etcdctl) /.test(command) ? command : '';

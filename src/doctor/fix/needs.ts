@@ -32,7 +32,7 @@ interface Check {
   withProfile: string;
 }
 
-interface Judged {
+interface NeedContext {
   evidence: Evidence;
   /** Names of the members at fault. */
   blamed: readonly string[];
@@ -41,8 +41,8 @@ interface Judged {
 }
 
 interface NeedRule {
-  holds(judged: Judged): boolean | undefined;
-  check?(judged: Judged): Check;
+  holds(context: NeedContext): boolean | undefined;
+  check?(context: NeedContext): Check;
 }
 
 const checkMembers = (): Check => ({
@@ -60,14 +60,14 @@ const checkOthers = (): Check => ({
   ].flat(),
 });
 
-const checkRelease = ({ suspectReleases }: Judged): Check => ({
+const checkRelease = ({ suspectReleases }: NeedContext): Check => ({
   words: t`First see which release it is: etcd ${formatList(suspectReleases)} can say this although the data is sound. Then start the newest release of the same minor version on the same data, and do nothing else.`,
   command: 'etcd --version',
   withProfile: 'etcd --version',
 });
 
 /** After the removal of a member the others must still have a quorum. */
-function canSpareMember({ evidence, blamed }: Judged): true | undefined {
+function canSpareMember({ evidence, blamed }: NeedContext): true | undefined {
   const { health, hasQuorum } = evaluateQuorum(evidence);
   if (health === undefined || hasQuorum !== true) return undefined;
   const up = health.members.filter((member) => member.up && member.role !== 'learner');
@@ -78,7 +78,7 @@ function canSpareMember({ evidence, blamed }: Judged): true | undefined {
 }
 
 /** Its data may be that of another cluster, of which there is no other copy. */
-function hasCopy({ evidence: { members }, blamed: [name, ...rest] }: Judged): boolean {
+function hasCopy({ evidence: { members }, blamed: [name, ...rest] }: NeedContext): boolean {
   const member = members.find((each) => each.name === name);
   return (
     member !== undefined &&
@@ -93,20 +93,20 @@ function hasCopy({ evidence: { members }, blamed: [name, ...rest] }: Judged): bo
 /** K3s and RKE2 print the members that their own data has. */
 const OWN_LIST = /not a member of the etcd cluster\. Found \[([^\]]{1,2000})\]/;
 
-function isAlone({ evidence }: Judged): boolean | undefined {
+function isAlone({ evidence }: NeedContext): boolean | undefined {
   const [printed] = evidence.lines.flatMap(({ raw }) => OWN_LIST.exec(raw)?.[1] ?? []);
   if (printed !== undefined) return !/[\s,]/.test(printed);
   const { health } = evaluateQuorum(evidence);
   if (health === undefined) return undefined;
   const isComplete =
-    evidence.door === 'profile' || evidence.members.some(({ memberList = [] }) => memberList.length > 0);
+    evidence.source === 'profile' || evidence.members.some(({ memberList = [] }) => memberList.length > 0);
   return health.total > 1 ? false : isComplete || undefined;
 }
 
-function mayBeContainer({ evidence, blamed }: Judged): boolean {
+function mayBeContainer({ evidence, blamed }: NeedContext): boolean {
   const members = evidence.members.filter(({ name }) => blamed.length === 0 || blamed.includes(name));
   const isService = ({ kind }: Partial<Manager> = {}): boolean => kind === 'systemd' || kind === 'openrc';
-  if (evidence.door === 'lines' || members.length === 0) return !isService(evidence.manager);
+  if (evidence.source === 'lines' || members.length === 0) return !isService(evidence.manager);
   return members.some(({ container, manager, process }) => container !== undefined || !(isService(manager) || process));
 }
 
@@ -123,12 +123,16 @@ const NEEDS: Readonly<Record<Need, NeedRule>> = {
   },
 };
 
-/** @param isSaidLost log lines tell of a lost quorum, which counts only if no member could be asked */
-export function judgeSituation(evidence: Evidence, observations: readonly RuleMatch[], isSaidLost: boolean): Situation {
+/** @param logsLostQuorum log lines report a lost quorum, which counts only if no member could be asked */
+export function evaluateSituation(
+  evidence: Evidence,
+  observations: readonly RuleMatch[],
+  logsLostQuorum: boolean,
+): Situation {
   const verdict = evaluateQuorum(evidence);
-  const hasQuorum = verdict.hasQuorum ?? (isSaidLost ? false : undefined);
+  const hasQuorum = verdict.hasQuorum ?? (logsLostQuorum ? false : undefined);
   const hosts = observations.flatMap((each) => each.hosts);
-  const judged: Judged = {
+  const context: NeedContext = {
     evidence,
     hasQuorum,
     blamed: unique(hosts.flatMap((host) => findMemberAt(evidence, host)?.name ?? [])),
@@ -139,8 +143,8 @@ export function judgeSituation(evidence: Evidence, observations: readonly RuleMa
     hasQuorum,
     platforms: listPlatforms(evidence, observations),
     remotes: unique(observations.flatMap(({ values }) => values?.remote ?? [])),
-    holds: (need) => NEEDS[need].holds(judged),
-    getCheck: (need) => NEEDS[need].check?.(judged),
+    holds: (need) => NEEDS[need].holds(context),
+    getCheck: (need) => NEEDS[need].check?.(context),
   };
 }
 

@@ -102,7 +102,7 @@ export const listPeerUrls = (evidence: Evidence): string[] =>
 /** The steps for a cluster; empty if its member list is not known, or if all of its peer URLs are https. */
 export function planPeerTls(evidence: Evidence): PeerTlsStep[] {
   const members = getMemberList(evidence).map(({ id, name, peerUrls }): PeerTlsMember => {
-    const member = evidence.members.find((each) => isOf(each, name, peerUrls));
+    const member = evidence.members.find((each) => isSameMember(each, name, peerUrls));
     const value = (flag: string) => valueIn(member, flag);
     const folder = posix.dirname(value('peer-cert-file') ?? value('cert-file') ?? '/etc/etcd/ssl/peer.pem');
     return {
@@ -115,30 +115,30 @@ export function planPeerTls(evidence: Evidence): PeerTlsStep[] {
         key: value('peer-key-file') ?? posix.join(folder, 'peer-key.pem'),
         ca: value('peer-trusted-ca-file') ?? value('trusted-ca-file') ?? posix.join(folder, 'peer-ca.pem'),
       },
-      restart: restartOf(member),
+      restart: listRestartCommands(member),
     };
   });
-  return buildPeerTlsSteps(members, etcdctlOf(evidence));
+  return buildPeerTlsSteps(members, buildEtcdctl(evidence));
 }
 
-const isOf = (member: MemberEvidence, name: string, peerUrls: readonly string[]): boolean =>
+const isSameMember = (member: MemberEvidence, name: string, peerUrls: readonly string[]): boolean =>
   valueIn(member, 'name') === name ||
   member.name === name ||
   (member.peerUrl !== undefined && peerUrls.includes(member.peerUrl));
 
-const settingOf = (member: MemberEvidence | undefined, flag: string): EffectiveSetting | undefined =>
+const findMemberSetting = (member: MemberEvidence | undefined, flag: string): EffectiveSetting | undefined =>
   member?.settings.find((each) => each.flag === flag);
 const valueIn = (member: MemberEvidence | undefined, flag: string): string | undefined =>
-  settingOf(member, flag)?.value || undefined;
+  findMemberSetting(member, flag)?.value || undefined;
 
 /** A container is made again with its new settings, and the kubelet restarts a pod whose manifest has changed. */
-function restartOf(member: MemberEvidence | undefined): string[] {
+function listRestartCommands(member: MemberEvidence | undefined): string[] {
   if (member === undefined || !isInitName(member.manager?.kind)) return [];
   const { reload, restart } = describeService(member);
   return [reload, restart].filter((command) => command !== '');
 }
 
-function etcdctlOf({ client, members }: Evidence): string {
+function buildEtcdctl({ client, members }: Evidence): string {
   const flag = (name: string, file: { path: string } | undefined) =>
     file === undefined ? [] : [`${name}=${file.path}`];
   const endpoints = members.flatMap(({ clientUrl }) => clientUrl ?? []);
@@ -168,7 +168,7 @@ const ENDS = {
 
 function settingLines(name: string, settings: PeerTlsStep['settings'], evidence: Evidence): string[] {
   const member = evidence.members.find((each) => each.name === name);
-  const known = settingOf(member, 'listen-peer-urls') ?? settingOf(member, 'name');
+  const known = findMemberSetting(member, 'listen-peer-urls') ?? findMemberSetting(member, 'name');
   const kind = known === undefined || known.kind === 'default' ? 'flag' : known.kind;
   const place = known === undefined || known.kind === 'default' ? '' : `, ${known.from.replace(/:\d+$/, '')}`;
   const line = ([flag, value]: [string, string]): string => {
@@ -186,7 +186,7 @@ export function addPeerTlsCommands(diagnosis: Diagnosis, evidence: Evidence): Di
   const commands = formatPeerTlsCommands(planPeerTls(evidence), evidence);
   if (commands.length === 0) return diagnosis;
   // A run of this program fixes a cluster with a profile.
-  const steps = evidence.door === 'profile' ? ['etcd-wizard doctor PROFILE --fix'] : commands;
+  const steps = evidence.source === 'profile' ? ['etcd-wizard doctor PROFILE --fix'] : commands;
   return {
     ...diagnosis,
     findings: diagnosis.findings.map((finding) =>

@@ -14,14 +14,14 @@ const MARKERS: readonly (readonly [Exclude<Platform, 'localhost'>, RegExp])[] = 
 ];
 
 const detectPlatforms = judgeOnce((lines): Platform[] =>
-  MARKERS.filter(([, sign]) => lines.some(({ raw }) => sign.test(raw))).map(([name]) => name),
+  MARKERS.filter(([, marker]) => lines.some(({ raw }) => marker.test(raw))).map(([name]) => name),
 );
 
 /** Platforms are detected only in pasted text. */
 export const listPlatforms = (
-  { door, lines }: Pick<Evidence, 'door' | 'lines'>,
+  { source, lines }: Pick<Evidence, 'source' | 'lines'>,
   observations: readonly { values?: Record<string, string> }[] = [],
 ): Platform[] => [
   ...(observations.some(({ values }) => values?.name === 'localhost') ? ['localhost' as const] : []),
-  ...(door === 'lines' ? detectPlatforms(lines) : []),
+  ...(source === 'lines' ? detectPlatforms(lines) : []),
 ];

@@ -29,7 +29,7 @@ export interface GatherTarget {
 }
 
 export interface GatherRequest {
-  door: 'profile' | 'endpoints';
+  source: 'profile' | 'endpoints';
   members: readonly GatherTarget[];
   files: CredentialSources;
   /** CA that verifies peer ports, if known. */
@@ -87,7 +87,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   ]);
   // Without a profile the peer URLs come from settings, which etcd ignores after its first start.
   const asked = members.map((member) => ({ ...member, ...samples?.get(member.name) }));
-  const moved = request.door === 'profile' ? [] : listMovedPeers(asked);
+  const moved = request.source === 'profile' ? [] : listMovedPeers(asked);
   const again =
     moved.length === 0
       ? []
@@ -97,7 +97,7 @@ export async function gatherEvidence(request: GatherRequest): Promise<Evidence> 
   const around = [...new Set(dials.flatMap((dial) => (dial.viaSsh === true && dial.stage !== 'tcp' ? dial.to : [])))];
   if (around.length > 0) gaps.push({ what: formatDetour(around) });
   return renameMembers({
-    door: request.door,
+    source: request.source,
     at,
     client: own?.evidence,
     members: asked.map((member) => ({ ...member, ...moved.find(({ name }) => name === member.name) })),
@@ -257,7 +257,7 @@ function mergeMembers(known: readonly GatherTarget[], inspected: readonly Member
 
 /** Replaces host:port names by the members' own names. */
 function renameMembers(evidence: Evidence): Evidence {
-  if (evidence.door === 'profile') return evidence;
+  if (evidence.source === 'profile') return evidence;
   const names = new Map(
     evidence.members.map(({ name, settings, sample, memberList }) => {
       const own = settings.find(({ flag, kind }) => flag === 'name' && kind !== 'default')?.value;

@@ -65,9 +65,15 @@ export interface BundleParts {
   versions: readonly string[];
 }
 
+/** Fields that evidence.json has under their released names. */
+const STORED_NAMES: Readonly<Record<string, string>> = { source: 'door', userContext: 'told' };
+
+const withStoredNames = (evidence: object): object =>
+  Object.fromEntries(Object.entries(evidence).map(([name, value]) => [STORED_NAMES[name] ?? name, value]));
+
 /** Returns the texts by path in the archive. */
 export function buildBundle({ evidence, diagnosis, report, profile, versions }: BundleParts): Map<string, string> {
-  const { lines, ...rest } = redact(evidence);
+  const { lines, ...rest } = redact({ ...withStoredNames(evidence), lines: evidence.lines });
   const files = new Map<string, string>();
   const add = (path: string, text: string) => files.set(`etcd-doctor/${path}`, text);
   const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
@@ -96,9 +102,9 @@ const listVersions = ({ members }: Evidence): string[] =>
     return `${name}: etcd ${etcd ?? 'not known'}${system}`;
   });
 
-const buildReadme = ({ at, door }: Evidence, hasLogs: boolean, hasProfile: boolean): string =>
+const buildReadme = ({ at, source }: Evidence, hasLogs: boolean, hasProfile: boolean): string =>
   [
-    `Diagnosis by etcd-wizard of ${new Date(at).toISOString()}${door === 'lines' ? ', from log lines only' : ''}.`,
+    `Diagnosis by etcd-wizard of ${new Date(at).toISOString()}${source === 'lines' ? ', from log lines only' : ''}.`,
     '',
     'diagnosis.txt   findings with their evidence: read this first',
     'diagnosis.json  the same, machine-readable',

@@ -90,7 +90,7 @@ function buildCell(
   const own = links.filter((link) => link.from === from && link.to === to);
   const tries = own.flatMap(({ dial }) => dial ?? []);
   const dial = tries.find(({ certificate }) => certificate === 'client') ?? tries[0];
-  const [judged] = own.flatMap(({ problems = [] }) => problems);
+  const [problem] = own.flatMap(({ problems = [] }) => problems);
   const seen = dial && describeFailure(dial, port);
   if (dial !== undefined && seen !== undefined && !hasReachedTls(dial)) return { state: 'failed', word: seen };
   // Evaluated certificates give a better reason than an alert; findings from logs and files come next.
@@ -100,7 +100,7 @@ function buildCell(
       (blame.port === undefined ? seen !== undefined && seen !== t`silent` : blame.port === port) &&
       blame.hosts.includes(to),
   );
-  const word = judged === undefined ? (found?.word ?? seen) : VERIFY_REASONS[judged.code];
+  const word = problem === undefined ? (found?.word ?? seen) : VERIFY_REASONS[problem.code];
   if (word !== undefined) return { state: 'failed', word };
   if (dial !== undefined) return { state: 'ok', word: '' };
   // Not dialed, but both certificates are valid and every connection to that port succeeded.

@@ -8,13 +8,13 @@ import { head, type ReportInput, type ReportSection } from './sections.ts';
 /** States how much was checked: a clean result from three lines means little. */
 export function reportNothingFound({ evidence, diagnosis }: ReportInput): ReportSection[] {
   if (diagnosis.client !== undefined) return reportWorkingClient(diagnosis.client, diagnosis.gaps.length > 0);
-  if (evidence.door === 'lines') {
+  if (evidence.source === 'lines') {
     const count = evidence.lines.reduce((sum, each) => sum + each.count, 0);
     const rest = diagnosis.harmless.length > 0 ? t`, apart from harmless messages` : '';
     if (count === 0) return [head('unknown', t`The log is empty.`)];
     const read = count === 1 ? t`this line` : t`these ${count} lines`;
     const isWell =
-      evidence.told === undefined &&
+      evidence.userContext === undefined &&
       (showsHealth(evidence) || diagnosis.harmless.length > 0 || diagnosis.past !== undefined);
     return [
       isWell

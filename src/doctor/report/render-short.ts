@@ -40,9 +40,9 @@ function answerCause(finding: Finding, input: ReportInput): ReportSection[] {
   const isConfirmable = certainty === 'possible' || (certainty === 'likely' && input.next?.[0] !== ASK_FOR_TARGET);
   const next = isConfirmable ? reportNextStep(input, finding) : [];
   // An inspection has just read the certificates itself.
-  const looks = look.filter((each) => input.evidence.door === 'lines' || !each.startsWith('openssl '));
+  const looks = look.filter((each) => input.evidence.source === 'lines' || !each.startsWith('openssl '));
   // The user has just read a short paste, so the fix matters more than a quote from it.
-  const factLines = input.evidence.door === 'lines' && input.evidence.lines.length <= SHORT_PASTE ? 1 : FACT_LINES;
+  const factLines = input.evidence.source === 'lines' && input.evidence.lines.length <= SHORT_PASTE ? 1 : FACT_LINES;
   const briefFacts = facts.filter((fact) => countSectionLines(fact) <= factLines).map((fact) => ({ fact }));
   const isOpen = certainty === 'possible' && next.length > 0;
   const count = others.length === 1 ? t`1 more finding` : t`${others.length} more findings`;
@@ -213,7 +213,7 @@ function answerUnknown(input: ReportInput): ReportSection[] {
 
 function answerNothingFound(input: ReportInput): ReportSection[] {
   const { harmless, past = [], client } = input.diagnosis;
-  const [calm] = input.evidence.door === 'lines' ? harmless : [];
+  const [calm] = input.evidence.source === 'lines' ? harmless : [];
   const [step = client === undefined ? CHECK_CLIENT : undefined] = input.next ?? [];
   const clients = (input.next ?? [])
     .slice(1)

@@ -130,10 +130,10 @@ function reportPossibleCauses(
   const possible = diagnosis.findings.filter(({ certainty }) => certainty === 'possible');
   if (possible.length === 0) return [];
   const ids = new Set(possible.map(({ id }) => id));
-  const told = unique(possible.flatMap((finding) => finding.evidence));
+  const cited = unique(possible.flatMap((finding) => finding.evidence));
   // Lines that were ruled out are not evidence.
   const observed = matchPatterns(catalogue.symptoms, evidence.lines).filter((each) =>
-    each.evidence.some((line) => told.includes(clean(line))),
+    each.evidence.some((line) => cited.includes(clean(line))),
   );
   const seen = new Set(observed.map(({ id }) => id));
   const shown = catalogue.symptoms.filter(
@@ -157,7 +157,7 @@ function reportPossibleCauses(
           text(finding.explanation, 'why', true),
         ])
       : reportFix(only.fix)),
-    ...told.map((each) => text(each, 'evidence')),
+    ...cited.map((each) => text(each, 'evidence')),
     ...means.map((each) => text(each, 'certain')),
     ...(only === undefined ? [] : [text(only.explanation, 'why')]),
   ];
@@ -165,8 +165,8 @@ function reportPossibleCauses(
 
 /** Changes that no finding cites as evidence. */
 function reportChanges({ sinceHealthy, findings }: Diagnosis): ReportSection[] {
-  const told = new Set(findings.flatMap(({ evidence }) => evidence));
-  const changes = sinceHealthy?.changes.map(formatChange).filter((each) => !told.has(each)) ?? [];
+  const cited = new Set(findings.flatMap(({ evidence }) => evidence));
+  const changes = sinceHealthy?.changes.map(formatChange).filter((each) => !cited.has(each)) ?? [];
   if (sinceHealthy === undefined || changes.length === 0) return [];
   return [
     head('note', t`Worked at ${formatTime(sinceHealthy.at)}; changed since then`),
@@ -187,7 +187,7 @@ const reportPast = ({ past = [] }: Diagnosis): ReportSection[] =>
 /** @param isOpen the user reports a problem that nothing explains */
 function reportHarmless(finding: Finding, index: number, { evidence }: ReportInput, isOpen: boolean): ReportSection[] {
   const [first] = finding.evidence;
-  const isAsked = isOpen && evidence.told !== undefined;
+  const isAsked = isOpen && evidence.userContext !== undefined;
   return [
     ...(index === 0 ? [isAsked ? head('note', t`Usually harmless`) : head('ok', t`Harmless: nothing to fix`)] : []),
     text(`${finding.title}.`, undefined),

@@ -6,7 +6,7 @@ import type { Diagnosis } from '../types.ts';
 
 export interface ReportInput {
   diagnosis: Diagnosis;
-  evidence: Pick<Evidence, 'door' | 'lines' | 'dials' | 'members' | 'told'>;
+  evidence: Pick<Evidence, 'source' | 'lines' | 'dials' | 'members' | 'userContext'>;
   catalogue: Catalogue;
   /** All findings, steps, evidence and explanations, in place of the short answer. */
   full: boolean;

@@ -13,9 +13,9 @@ import { ACCEPTOR_LOG, CERTIFICATE_CAUSES, DIAL } from './shared.ts';
 /** Browsers, Java and others send alert 46 where Go sends 42. */
 const BAD = /remote error: tls: (?:bad certificate|unknown certificate(?! authority))/;
 
-const betweenPeers = ({ port, message }: LogLine): boolean =>
+const isBetweenPeers = ({ port, message }: LogLine): boolean =>
   port === 'peer' || /(?<!reset by |SSL )\bpeer(?:URL)?\b|^prober |rafthttp|on stream/.test(message);
-const accepted = ({ side }: LogLine): boolean => side === 'acceptor';
+const isAcceptor = ({ side }: LogLine): boolean => side === 'acceptor';
 
 export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
   {
@@ -23,12 +23,12 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     example: 'rejected connection … remote error: tls: bad certificate',
     meaning: t`A client of this member refused its certificate. Only the client knows the reason.`,
     patterns: [
-      { match: BAD, on: 'text', certainty: 'proved', when: (line) => accepted(line) && !betweenPeers(line) },
+      { match: BAD, on: 'text', certainty: 'proved', when: (line) => isAcceptor(line) && !isBetweenPeers(line) },
       {
         match: /local error: tls: bad record MAC/,
         on: 'text',
         certainty: 'proved',
-        when: (line) => !betweenPeers(line),
+        when: (line) => !isBetweenPeers(line),
       },
     ],
     // etcd’s peers, its gateway and its clients share this line in old releases.
@@ -51,7 +51,9 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'peer-refused-here',
     example: 'rejected connection on peer endpoint … remote error: tls: bad certificate',
     meaning: t`Another member dialled this one on the peer port and refused its certificate. Only that other member knows the reason.`,
-    patterns: [{ match: BAD, on: 'text', certainty: 'proved', when: (line) => accepted(line) && betweenPeers(line) }],
+    patterns: [
+      { match: BAD, on: 'text', certainty: 'proved', when: (line) => isAcceptor(line) && isBetweenPeers(line) },
+    ],
     candidates: ['peer-san-missing', 'wrong-ca', 'ca-same-name-other-key', 'certificate-expired'],
     rareCauses: CERTIFICATE_CAUSES,
     decide: [
@@ -62,7 +64,9 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
     id: 'peer-refused-there',
     example: 'prober detected unhealthy status … remote error: tls: bad certificate',
     meaning: t`The dialled member refused the certificate of the member that printed this. Only the log of the dialled member has the reason.`,
-    patterns: [{ match: BAD, on: 'text', certainty: 'proved', when: (line) => !accepted(line) && betweenPeers(line) }],
+    patterns: [
+      { match: BAD, on: 'text', certainty: 'proved', when: (line) => !isAcceptor(line) && isBetweenPeers(line) },
+    ],
     candidates: ['wrong-ca', 'peer-without-client-auth', 'certificate-expired', 'ca-same-name-other-key'],
     rareCauses: [...CERTIFICATE_CAUSES, 'name-leads-elsewhere'],
     decide: [ACCEPTOR_LOG],
@@ -76,7 +80,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
         match: BAD,
         on: 'text',
         certainty: 'proved',
-        when: (line, _match, lines) => !accepted(line) && !betweenPeers(line) && !isFromGateway(line, lines),
+        when: (line, _match, lines) => !isAcceptor(line) && !isBetweenPeers(line) && !isFromGateway(line, lines),
       },
       {
         match: /remote error: tls: (?:unsupported certificate|access denied|handshake failure|unrecognized name)/,
@@ -156,7 +160,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
         match: /(?:^|: )(?:EOF|unexpected EOF)$|connection reset by peer/,
         on: 'error',
         certainty: 'proved',
-        when: (line) => line.side !== 'acceptor' && betweenPeers(line),
+        when: (line) => line.side !== 'acceptor' && isBetweenPeers(line),
       },
     ],
     ruledOutBy: [clusterIsHealthy],
@@ -193,7 +197,7 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
         match:
           /authentication handshake failed: (?:EOF|read tcp|[^"]{0,120}connection reset)|curl: \(35\) (?!.{0,200}alert).{0,120}(?:SYSCALL|reset|unexpected eof|EOF)|unexpected.eof.while.reading|peer closed connection in SSL handshake|closed while performing TLS negotiation|Handshake read failed|tls handshake eof|(?:GnuTLS|handshake\(\) failed): The TLS connection was non-properly|SSL_ERROR_SYSCALL|ECONNRESET|Client network socket disconnected/i,
         certainty: 'proved',
-        when: (line, _match, lines) => line.side !== 'acceptor' && !betweenPeers(line) && !isFromGateway(line, lines),
+        when: (line, _match, lines) => line.side !== 'acceptor' && !isBetweenPeers(line) && !isFromGateway(line, lines),
       },
     ],
     checks: [checkDials],
@@ -244,13 +248,13 @@ export const CONNECTION_SYMPTOMS: readonly Symptom[] = [
           /http2: (?:client connection lost|server sent GOAWAY)/,
         ]),
         certainty: 'proved',
-        when: (line) => line.side !== 'acceptor' && !betweenPeers(line) && !/remote error: tls/.test(line.raw),
+        when: (line) => line.side !== 'acceptor' && !isBetweenPeers(line) && !/remote error: tls/.test(line.raw),
       },
       {
         match: /(?:^|: )(?:unexpected )?EOF$/,
         on: 'error',
         certainty: 'proved',
-        when: (line) => line.side !== 'acceptor' && !betweenPeers(line) && !/handshake failed/.test(line.raw),
+        when: (line) => line.side !== 'acceptor' && !isBetweenPeers(line) && !/handshake failed/.test(line.raw),
       },
     ],
     ruledOutBy: [clusterIsHealthy],

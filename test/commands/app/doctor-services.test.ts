@@ -81,7 +81,7 @@ it('names typed endpoints in the title, and has no run that fixes them', async (
   cluster.etcd.isFull = true;
   const target = { endpoints: `${first}, ${second},`, cacert, cert, key, ssh };
   const report = await open().diagnose(target, CAUTIOUS, () => {}, signal);
-  expect([report.fix, report.opens, report.inspection?.evidence.door]).toEqual([undefined, undefined, 'endpoints']);
+  expect([report.fix, report.opens, report.inspection?.evidence.source]).toEqual([undefined, undefined, 'endpoints']);
   expect(outline(report).replaceAll(/--endpoints=.* --key=\S+/g, 'FLAGS')).toMatchInlineSnapshot(`
     "10.0.11.1:2379, 10.0.11.2:2379: quota-exceeded (proved)
     The database has reached its quota, so etcd accepts no more writes (alarm NOSPACE) (read-only)

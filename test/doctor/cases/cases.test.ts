@@ -67,7 +67,7 @@ describe.each(Object.entries(FAMILIES))('%s', (family, clusters) => {
     expect(formatVerdict(result.diagnosis)).toBe(each[0]);
     expectShortAnswer(result);
     const [first] = result.diagnosis.findings;
-    if (result.evidence.door === 'profile' && first?.certainty === 'proved')
+    if (result.evidence.source === 'profile' && first?.certainty === 'proved')
       expect(first.fix.commands.filter((command) => PLACEHOLDER.test(command))).toEqual([]);
   });
 

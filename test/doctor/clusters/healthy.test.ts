@@ -33,11 +33,11 @@ describe('a healthy cluster gives no finding', () => {
     ['initial-cluster-token', 'another'],
     ['initial-cluster-state', 'existing'],
   ])('ignores %s after the first start, as etcd does', async (flag, value) => {
-    for (const door of ['profile', 'endpoints'] as const) {
+    for (const source of ['profile', 'endpoints'] as const) {
       const { evidence } = await healthy();
       const [, member] = evidence.members;
       if (member) set(member, flag, value);
-      expect(diagnose({ ...evidence, door }, CATALOGUE).findings.map(({ id }) => id)).toEqual([]);
+      expect(diagnose({ ...evidence, source }, CATALOGUE).findings.map(({ id }) => id)).toEqual([]);
     }
   });
 

@@ -231,7 +231,7 @@ async function build(shape: Shape): Promise<Bench> {
   );
   const client = await issue({ name: 'root', usages: [OID.clientAuth] });
   const evidence: Evidence = {
-    door: shape.network ? 'endpoints' : 'profile',
+    source: shape.network ? 'endpoints' : 'profile',
     at: NOW,
     client: { ca: fileOf('/home/me/ca.pem', root.pem), environment: {} },
     members: made.map(({ member }) => member),

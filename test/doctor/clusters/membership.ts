@@ -181,7 +181,7 @@ export const MEMBERSHIP: ClusterCase[] = [
     ({ evidence, pi3 }) => {
       for (const flag of ['listen-peer-urls', 'initial-advertise-peer-urls'])
         set(pi3, flag, getSettingValue(pi3, flag).replace(/2380/g, '3380'));
-      evidence.door = 'endpoints';
+      evidence.source = 'endpoints';
     },
   ],
   [

@@ -112,7 +112,7 @@ export const NETWORK: ClusterCase[] = [
     'a member listens on another port than it advertises',
     ({ evidence, pi2 }) => {
       set(pi2, 'listen-client-urls', 'https://10.0.20.12:2479');
-      evidence.door = 'endpoints';
+      evidence.source = 'endpoints';
       redial(evidence, TO_PI2, CLOSED);
     },
   ],

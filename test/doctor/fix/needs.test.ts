@@ -5,7 +5,7 @@ import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import { pickRemedy } from '../../../src/doctor/engine/patterns.ts';
 import type { Evidence, ManagerKind, MemberEvidence } from '../../../src/doctor/evidence.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
-import { judgeSituation } from '../../../src/doctor/fix/needs.ts';
+import { evaluateSituation } from '../../../src/doctor/fix/needs.ts';
 import { selectFix } from '../../../src/doctor/fix/select.ts';
 import { broken, down } from '../clusters/break.ts';
 
@@ -91,7 +91,7 @@ const CLUSTERS: Record<string, { make: () => Promise<Evidence> | Evidence; forbi
       broken(({ evidence, pi3 }) => {
         down(evidence, pi3);
         delete pi3.memberList;
-        evidence.door = 'endpoints';
+        evidence.source = 'endpoints';
         evidence.members = [pi3];
       }),
     forbidden: [RESTORE, REMOVAL],
@@ -101,7 +101,7 @@ const CLUSTERS: Record<string, { make: () => Promise<Evidence> | Evidence; forbi
 
 it.each(Object.entries(CLUSTERS))('proposes steps, and no harmful one, if %s', async (_title, { make, forbidden }) => {
   const evidence = await make();
-  const situations = [false, true].map((isSaidLost) => judgeSituation(evidence, FAULT, isSaidLost));
+  const situations = [false, true].map((isSaidLost) => evaluateSituation(evidence, FAULT, isSaidLost));
   const problems = new Set<string>();
   for (const cause of CATALOGUE.causes) {
     // Some messages bring steps of their own.
@@ -132,7 +132,7 @@ it('the patterns above find the steps in clusters that need them', async () => {
         const { fix, withProfile } = selectFix(
           cause,
           { manager: manager && { kind: manager } },
-          judgeSituation(evidence, FAULT, false),
+          evaluateSituation(evidence, FAULT, false),
         );
         return [...fix.words, ...fix.commands, ...(withProfile?.words ?? []), ...(withProfile?.commands ?? [])];
       }),

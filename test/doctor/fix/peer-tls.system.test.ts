@@ -153,7 +153,7 @@ describe('the peer TLS steps of an inspected cluster', () => {
     isLearner: false,
   }));
   const evidence: Evidence = {
-    door: 'endpoints',
+    source: 'endpoints',
     at: 0,
     dials: [],
     lookups: [],
@@ -226,7 +226,7 @@ describe('the peer TLS steps of an inspected cluster', () => {
     };
     expect(addPeerTlsCommands(diagnosis, evidence).findings[0]?.fix.commands.length).toBeGreaterThan(10);
     expect(addPeerTlsCommands(diagnosis, { ...evidence, members })).toEqual(diagnosis);
-    expect(addPeerTlsCommands(diagnosis, { ...evidence, door: 'profile' }).findings[0]?.fix.commands).toEqual([
+    expect(addPeerTlsCommands(diagnosis, { ...evidence, source: 'profile' }).findings[0]?.fix.commands).toEqual([
       'etcd-wizard doctor PROFILE --fix',
     ]);
   });

@@ -7,7 +7,7 @@ import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
 import type { Evidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
 import { fillCommands } from '../../../src/doctor/fix/commands.ts';
-import { judgeSituation } from '../../../src/doctor/fix/needs.ts';
+import { evaluateSituation } from '../../../src/doctor/fix/needs.ts';
 import { selectFix } from '../../../src/doctor/fix/select.ts';
 
 type Place = Pick<MemberEvidence, 'manager' | 'container'>;
@@ -30,7 +30,7 @@ const member = (place: Place): MemberEvidence => ({
 });
 
 function listCommands(place: Place, evidence: Evidence): string[] {
-  const situation = judgeSituation(evidence, [], false);
+  const situation = evaluateSituation(evidence, [], false);
   const findings = CATALOGUE.causes.map((cause) => ({
     ...{ id: cause.id, title: '', certainty: 'proved' as const, hosts: ['pi1'], evidence: [], explanation: '' },
     ...selectFix(cause, place, situation),
@@ -41,16 +41,16 @@ function listCommands(place: Place, evidence: Evidence): string[] {
 }
 
 it('fixes have the commands of what starts etcd', async () => {
-  const doors: [string, (place: Place) => Evidence][] = [
-    ['a member', (place) => ({ ...EMPTY_EVIDENCE, door: 'endpoints', members: [member(place)] })],
-    ['a text', ({ manager }) => ({ ...EMPTY_EVIDENCE, door: 'lines', ...(manager && { manager }) })],
+  const sources: [string, (place: Place) => Evidence][] = [
+    ['a member', (place) => ({ ...EMPTY_EVIDENCE, source: 'endpoints', members: [member(place)] })],
+    ['a text', ({ manager }) => ({ ...EMPTY_EVIDENCE, source: 'lines', ...(manager && { manager }) })],
   ];
   const known = new Set<string>();
   const texts = Object.entries(PLACES).map(([title, place]) => {
-    const all = doors.map(([door, read]) => ({ door, commands: listCommands(place, read(place)) }));
+    const all = sources.map(([source, read]) => ({ source, commands: listCommands(place, read(place)) }));
     const own = new Set(all.flatMap(({ commands }) => commands).filter((each) => !known.has(each)));
     if (title === 'systemd') for (const each of own) known.add(each);
-    const counts = all.map(({ door, commands }) => `${commands.length} for ${door}`);
+    const counts = all.map(({ source, commands }) => `${commands.length} for ${source}`);
     return `=== ${title}: ${counts.join(', ')}\n${[...own].filter((each) => !known.has(each)).join('\n')}\n`;
   });
   await expect(texts.join('\n')).toMatchFileSnapshot('runtimes.txt');

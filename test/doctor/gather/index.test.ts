@@ -38,7 +38,15 @@ async function startPort(): Promise<string> {
 async function gather(more: Partial<GatherRequest>) {
   const checks: string[] = [];
   const evidence = await gatherEvidence({
-    ...{ door: 'endpoints', members: [], files: {}, environment: {}, hosts: new Map(), limitMs: 30_000, now: () => 7 },
+    ...{
+      source: 'endpoints',
+      members: [],
+      files: {},
+      environment: {},
+      hosts: new Map(),
+      limitMs: 30_000,
+      now: () => 7,
+    },
     emit: ({ host, check, state }) => void (state === 'done' && checks.push(`${host}: ${check}`)),
     signal: new AbortController().signal,
     ...more,
@@ -52,7 +60,7 @@ describe('gatherEvidence', () => {
     ['endpoints', ['a', 'b'], ['a', 'b']],
     ['endpoints', ['a', 'a'], ['first', 'second']],
     ['profile', ['a', 'b'], ['first', 'second']],
-  ] as const)('by %s names members that are listed as %j %j', async (door, listed, expected) => {
+  ] as const)('by %s names members that are listed as %j %j', async (source, listed, expected) => {
     const members = await Promise.all(
       ['first', 'second'].map(async (name, index) => {
         const { url } = await startFakeEtcd({
@@ -61,15 +69,15 @@ describe('gatherEvidence', () => {
         return { name, clientUrl: url };
       }),
     );
-    const found = await gather({ door, members });
+    const found = await gather({ source, members });
     expect([found.members.map(({ name }) => name), found.dials.map(({ to }) => to)]).toEqual([expected, expected]);
   });
 
-  it.each(['endpoints', 'profile'] as const)('by %s dials the peer URL that counts', async (door) => {
+  it.each(['endpoints', 'profile'] as const)('by %s dials the peer URL that counts', async (source) => {
     const [configured, listed] = [await startPort(), await startPort()];
     const { url } = await startFakeEtcd({ memberList: listing({ 1: 1n, 2: 'a', 3: listed }) });
-    const { members, dials } = await gather({ door, members: [{ name: 'a', clientUrl: url, peerUrl: configured }] });
-    const peerUrl = door === 'profile' ? configured : listed;
+    const { members, dials } = await gather({ source, members: [{ name: 'a', clientUrl: url, peerUrl: configured }] });
+    const peerUrl = source === 'profile' ? configured : listed;
     expect(members).toMatchObject([{ peerUrl }]);
     expect(dials.map((dial) => `${dial.port} ${dial.url}`)).toEqual([`client ${url}`, `peer ${peerUrl}`]);
   });
@@ -142,7 +150,7 @@ describe('gatherEvidence', () => {
       lines: [line('well'), line('well', 2), line('faulty', 3), line('well', 1)],
     };
     const hosts = new Map(['well', 'faulty'].map((name) => [name, fakeHost('local')]));
-    const now = await gather({ door: 'profile', members, hosts, before: { evidence, hosts: ['faulty'] } });
+    const now = await gather({ source: 'profile', members, hosts, before: { evidence, hosts: ['faulty'] } });
     expect(now.dials.map(({ to, url }) => [to, url])).toEqual([
       ['well', 'before'],
       ...members.slice(1).map(({ name, peerUrl }) => [name, peerUrl]),
@@ -249,7 +257,7 @@ describe('an inspection', () => {
     const { port } = new URL(await startPort());
     const dial = async () => connect(Number(port), '127.0.0.1');
     const { dials, gaps } = await gather({
-      door: 'profile',
+      source: 'profile',
       members: [{ name: 'a', peerUrl: `http://127.0.0.1:${closed.port}` }],
       hosts: new Map([['a', Object.assign(fakeHost('ssh'), { dial })]]),
     });

@@ -41,7 +41,7 @@ const fails = hostThat(() => Promise.reject(new WizardError('connect', 'The conn
 function look(more: Partial<GatherRequest>) {
   const told: CheckEvent[] = [];
   const evidence = gatherEvidence({
-    door: 'endpoints',
+    source: 'endpoints',
     members: [],
     files: {},
     environment: {},

@@ -6,7 +6,7 @@ import { answer, rejected, show, zap } from '../answer.ts';
 
 const LOG = zap('etcdserver/server.go:1', 'some requests were lost on the way', { level: 'info' });
 const read = (...rows: string[]): readonly UserStatement[] =>
-  explainText([...rows, '', LOG].join('\n')).evidence.told ?? [];
+  explainText([...rows, '', LOG].join('\n')).evidence.userContext ?? [];
 const listEvents = (...rows: string[]): string[] => read(...rows).map(({ event }) => event);
 
 describe('a sentence around a log', () => {

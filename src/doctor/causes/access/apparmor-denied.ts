@@ -30,14 +30,14 @@ const KERNEL = ['/dev', '/proc', '/sys'];
 const isYes = (value: string): boolean => /^(?:1|yes|y|true|t|on)$/i.test(value);
 
 /** Paths may have a prefix: "-" if the path may be missing, "+" for a path below the service's own root. */
-const pathsOf = (value: string): string[] =>
+const parsePaths = (value: string): string[] =>
   value
     .split(/\s+/)
     .map((word) => word.replace(/^["']?[-+]*/, '').replace(/["']$/, ''))
     .filter((path) => path.startsWith('/'))
     .map((path) => posix.normalize(path).replace(/(.)\/$/, '$1'));
 
-function rulesOf(directive: Directive): PathRule[] {
+function toPathRules(directive: Directive): PathRule[] {
   const { key, value } = directive;
   const all = (paths: readonly string[], access: Access): PathRule[] =>
     paths.map((path) => ({ path, access, directive }));
@@ -50,11 +50,11 @@ function rulesOf(directive: Directive): PathRule[] {
       if (value === 'read-only') return all(HOMES, 'read');
       return isYes(value) || value === 'tmpfs' ? all(HOMES, 'none') : [];
     case 'ReadOnlyPaths':
-      return all(pathsOf(value), 'read');
+      return all(parsePaths(value), 'read');
     case 'ReadWritePaths':
-      return all(pathsOf(value), 'write');
+      return all(parsePaths(value), 'write');
     case 'InaccessiblePaths':
-      return all(pathsOf(value), 'none');
+      return all(parsePaths(value), 'none');
     default:
       return [];
   }
@@ -64,9 +64,9 @@ const isIn = (path: string, folder: string): boolean =>
   folder === '/' || path === folder || path.startsWith(`${folder}/`);
 
 /** The longest path counts; for the same path the strictest rule, as systemd mounts them. */
-function ruleFor(path: string, directives: readonly Directive[]): PathRule | undefined {
+function findPathRule(path: string, directives: readonly Directive[]): PathRule | undefined {
   const strictness: readonly Access[] = ['none', 'read', 'write'];
-  const above = directives.flatMap(rulesOf).filter((rule) => isIn(path, rule.path));
+  const above = directives.flatMap(toPathRules).filter((rule) => isIn(path, rule.path));
   // A service cannot open anything below an inaccessible folder.
   const shut = above.find(({ access, directive }) => access === 'none' && directive.key === 'InaccessiblePaths');
   if (shut !== undefined) return shut;
@@ -84,7 +84,7 @@ const detectSystemdPathRules = forEachMember((member, evidence) => {
     ...unique(read).map((path) => ({ path, access: 'read' })),
   ];
   return paths.flatMap(({ path, access }) => {
-    const rule = ruleFor(path, directives);
+    const rule = findPathRule(path, directives);
     if (process !== undefined || rule === undefined || rule.access === 'write' || rule.access === access) return [];
     const { key, value, from } = rule.directive;
     const does =
@@ -99,7 +99,7 @@ const detectSystemdPathRules = forEachMember((member, evidence) => {
 });
 
 /** With these options names and connections just fail, without a "denied" message (systemd.resource-control, systemd.exec). */
-function offline(directives: readonly Directive[]): Directive | undefined {
+function findNetworkBlock(directives: readonly Directive[]): Directive | undefined {
   const all = (key: string) => directives.filter((each) => each.key === key);
   const alone = all('PrivateNetwork').find(({ value }) => isYes(value));
   const dropped = all('IPAddressDeny').find(({ value }) => /\bany\b|(?:^|\s)0\.0\.0\.0\/0/.test(value));
@@ -111,7 +111,7 @@ function offline(directives: readonly Directive[]): Directive | undefined {
 
 /** Restrictions of a systemd unit that apply although owners and modes are right (systemd.exec, "Sandboxing"). */
 const detectSystemdNetworkRules = forEachMember(({ name, directives = [], sample, needsReload }) => {
-  const directive = offline(directives);
+  const directive = findNetworkBlock(directives);
   if (directive === undefined || sample?.healthy === true || needsReload === true) return undefined;
   return t`systemd blocks the network of etcd on ${name}: ${directive.key}=${directive.value} (${directive.from}).`;
 });

@@ -16,14 +16,14 @@ const listRevokedCallers = forEachCaller(({ acceptor, port, held }) => {
 
 /** If this computer's certificate is revoked, it has no newer one to export. */
 const detectRevokedCertificate: Check = (evidence) =>
-  listRevokedCallers(evidence).map((sign) =>
-    evidence.door === 'profile' && sign.hosts.includes(CLIENT)
+  listRevokedCallers(evidence).map((observation) =>
+    evidence.source === 'profile' && observation.hosts.includes(CLIENT)
       ? {
-          ...sign,
+          ...observation,
           instructions: t`This computer’s certificate was revoked, probably from another computer. A replay issues a new one.`,
           commands: ['etcd-wizard replay PROFILE'],
         }
-      : sign,
+      : observation,
   );
 
 const normalizeSerial = (serial: string): string => serial.replace(/^0+/, '').toUpperCase();

@@ -86,8 +86,8 @@ const ENDED_WATCH: Pattern = {
 };
 
 /** 0.0.0.0 is a listen address, not an endpoint. Only Linux takes it for the local host. */
-const detectMissingEndpoint: Check = ({ door, members, dials }) => {
-  if (door !== 'endpoints') return [];
+const detectMissingEndpoint: Check = ({ source, members, dials }) => {
+  if (source !== 'endpoints') return [];
   if (members.length === 0 && dials.length === 0)
     return { hosts: [CLIENT], text: t`There is no endpoint to dial.`, values: { step: NAME_ENDPOINTS } };
   const every = dials.find((dial) => isFromController(dial) && isWildcardAddress(parseUrl(dial.url)?.host ?? '-'));

@@ -14,10 +14,10 @@ const HAS_REASON = /x509: |no such host|no route to host|ID mismatch/;
 /** A scheduled defragmentation blocks each member while it runs. */
 const detectRepeatedDefragmentation: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const told = listSentences(evidence).find((each) => DEFRAGMENTS.test(each) && REPEATS.test(each));
+  const mention = listSentences(evidence).find((each) => DEFRAGMENTS.test(each) && REPEATS.test(each));
   const slow = lines.filter(({ raw, isProse }) => isProse !== true && STANDS.test(raw) && !HAS_REASON.test(raw));
-  if (told === undefined || slow.length === 0) return [];
-  return { text: t`You write: "${told}"`, lines: slow };
+  if (mention === undefined || slow.length === 0) return [];
+  return { text: t`You write: "${mention}"`, lines: slow };
 });
 
 export const defragmentationBlocks: Cause = {

@@ -61,7 +61,7 @@ function restoreAgain(member: MemberEvidence | undefined): Remedy {
 
 /** Considers mounts, because a container sees a directory under another path. */
 const detectOtherFolder: Check = (evidence) => {
-  const { lines, members, told = [] } = evidence;
+  const { lines, members, userContext = [] } = evidence;
   const { path: target, isLeftInContainer } = findTarget(lines) ?? {};
   const used = members.map((member) => trim(getSettingValue(member, 'data-dir'))).filter((path) => path !== '');
   const isNamed = lines.some(
@@ -70,7 +70,7 @@ const detectOtherFolder: Check = (evidence) => {
       target !== undefined &&
       new RegExp(`${target.replaceAll('.', '\\.')}(?![\\w-])`).test(raw),
   );
-  const isWrong = told.some(({ event }) => event === 'complains');
+  const isWrong = userContext.some(({ event }) => event === 'complains');
   const [path, ...others] = new Set(used);
   if (target === undefined || path === undefined || others.length > 0 || isNamed || !isWrong) return [];
   if (path === target || target.startsWith(`${path}/`)) return [];

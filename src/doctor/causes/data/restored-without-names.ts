@@ -8,17 +8,17 @@ import { DEFAULT_ID, RESTORES } from './shared.ts';
 /** A member publishes its name, and is not in its own list. */
 const IS_UNKNOWN = /failed to update; member unknown|error updating attributes of unknown member/;
 
-const findTold = ({ told = [] }: Evidence) => told.find(({ event }) => event === 'restored');
+const findRestoreMention = ({ userContext = [] }: Evidence) => userContext.find(({ event }) => event === 'restored');
 
 const isRestored = (evidence: Evidence): boolean =>
-  findTold(evidence) !== undefined || evidence.lines.some(({ raw }) => RESTORES.test(raw));
+  findRestoreMention(evidence) !== undefined || evidence.lines.some(({ raw }) => RESTORES.test(raw));
 
 const detectUnknownSelf: Check = (evidence) => {
   const lines = evidence.lines.filter(({ raw }) => IS_UNKNOWN.test(raw));
   const [line] = lines;
   const isDefault = lines.some(({ raw }) => raw.includes(DEFAULT_ID));
   if (line === undefined || !isRestored(evidence)) return [];
-  const told = findTold(evidence);
+  const mention = findRestoreMention(evidence);
   return {
     text: [
       ...(isDefault
@@ -26,7 +26,7 @@ const detectUnknownSelf: Check = (evidence) => {
             t`The data is of the member ${DEFAULT_ID}: that is "default" at http://localhost:2380, as a restore without flags writes it.`,
           ]
         : []),
-      ...(told ? [quoteStatement(told)] : []),
+      ...(mention ? [quoteStatement(mention)] : []),
       quoteLine(line),
     ],
     hosts: line.host === undefined ? [] : [line.host],

@@ -13,15 +13,15 @@ const HAS_SEVERAL =
   /\b(?:all|both|each|every|three|five|other|[2-9]) (?:\w+ )?(?:nodes?|hosts?|members?|servers?|machines?|masters?|control[- ]planes?|VMs?)\b/i;
 
 /** A snapshot that was restored without the names of the members: each host then has a cluster of its own. */
-const detectRestoredAlone: Check = ({ lines, printed = [], told = [] }) => {
+const detectRestoredAlone: Check = ({ lines, printed = [], userContext = [] }) => {
   const typed = lines.filter(({ raw }) => TYPED_RESTORE.test(raw));
-  const restored = told.filter(({ event }) => event === 'restored');
+  const restored = userContext.filter(({ event }) => event === 'restored');
   const isNamed = typed.some(({ raw }) => raw.includes('--initial-cluster') || raw.endsWith('\\'));
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   const [only, ...others] = list;
   // The defaults that a restore without names writes.
   const isDefault = only?.name === 'default' || only?.peerUrls.some((url) => /localhost|127\.0\.0\.1/.test(url));
-  const isOfSeveral = [...lines.map(({ raw }) => raw), ...told.map(({ quote }) => quote)].some((text) =>
+  const isOfSeveral = [...lines.map(({ raw }) => raw), ...userContext.map(({ quote }) => quote)].some((text) =>
     HAS_SEVERAL.test(text),
   );
   if (!isOfSeveral || isNamed || typed.length + restored.length === 0) return [];

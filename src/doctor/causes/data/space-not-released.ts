@@ -15,12 +15,12 @@ const detectFreeSpace: Check = inPastedText((evidence) => {
   const { lines } = evidence;
   const sentences = listSentences(evidence);
   const sized = sentences.find((each) => SIZE.test(each) && ABOUT_FILE.test(each));
-  const isTold = sentences.some((each) => IS_COMPACTED.test(each)) && sentences.some((each) => STAYS.test(each));
+  const isMentioned = sentences.some((each) => IS_COMPACTED.test(each)) && sentences.some((each) => STAYS.test(each));
   const isOther = lines.some(
     ({ raw, isOwn }) =>
       /space exceeded|NOSPACE/.test(raw) || (isOwn === true && /panic|fatal|x509|no space left/.test(raw)),
   );
-  if (sized === undefined || !isTold || isOther) return [];
+  if (sized === undefined || !isMentioned || isOther) return [];
   return { text: t`You write: "${sized}"` };
 });
 

@@ -12,7 +12,7 @@ import { FILE_PATH, isNotDataFile } from './shared.ts';
 const NAMED = /[\w-]{2,60}["']?\s*[:=]\s*["']?(?<path>\/[\w./+-]{1,300}\.(?:pem|crt|key|cert|cer))(?=["'\s,]|$)/g;
 /** Shows only a part of the folder. */
 const IS_PART = /[*?|]|\bgrep\b|\bhead\b/;
-const MAX_SLIPS = 2;
+const MAX_TYPOS = 2;
 
 const listNamed = (lines: readonly LogLine[]): string[] => [
   ...new Set(
@@ -24,7 +24,7 @@ const listNamed = (lines: readonly LogLine[]): string[] => [
 
 /** The same directory, or a typo of it. */
 const isNear = (one: string, other: string): boolean =>
-  posix.dirname(one) === posix.dirname(other) || countEdits(one, other) <= MAX_SLIPS;
+  posix.dirname(one) === posix.dirname(other) || countEdits(one, other) <= MAX_TYPOS;
 
 /** Files that pasted settings name, but that a pasted listing lacks or shows in another directory. */
 const detectUnlistedFile: Check = ({ lines, printed = [] }) => {

@@ -38,8 +38,10 @@ const detectPackageUpgrade: Check = inPastedText(({ lines }) => {
   );
 });
 
-const isAfterBoot = ({ told = [] }: Evidence) =>
-  told.find(({ event, quote }) => event === 'rebooted' || event === 'power-cut' || /\b(?:re)?boot\w*\b/i.test(quote));
+const isAfterBoot = ({ userContext = [] }: Evidence) =>
+  userContext.find(
+    ({ event, quote }) => event === 'rebooted' || event === 'power-cut' || /\b(?:re)?boot\w*\b/i.test(quote),
+  );
 /** "systemctl status" of a unit that is not enabled. */
 const DISABLED = /^Loaded: loaded \(.*\.service; disabled\b/;
 const LEFT_OFF = /\bExited \((?:0|137|143|255)\)/;
@@ -60,8 +62,8 @@ const DOCKER: Remedy = {
 /** The service stopped at a reboot and is not enabled. */
 const detectLeftOff: Check = inPastedText((evidence) => {
   const { lines } = evidence;
-  const told = isAfterBoot(evidence);
-  if (told === undefined) return [];
+  const mention = isAfterBoot(evidence);
+  if (mention === undefined) return [];
   const isDead = lines.some(({ message }) => /^Active: inactive \(dead\)/.test(message));
   const unit = isDead ? lines.find(({ message }) => DISABLED.test(message)) : undefined;
   const container = lines.find(({ raw }) => LEFT_OFF.test(raw) && /etcd/.test(raw));
@@ -74,7 +76,7 @@ const detectLeftOff: Check = inPastedText((evidence) => {
         instructions: t`Enable it; "--now" also starts it at once.`,
         commands: [({ unit: name }) => name && `sudo systemctl enable --now ${name}`, ({ status }) => status],
       },
-      [quoteStatement(told)],
+      [quoteStatement(mention)],
     ),
     ...citeEvent(
       unit === undefined ? container : undefined,
@@ -82,7 +84,7 @@ const detectLeftOff: Check = inPastedText((evidence) => {
         title: t`The container of etcd ended with its host, and nothing starts it again`,
         ...(isPodman ? PODMAN : DOCKER),
       },
-      [quoteStatement(told)],
+      [quoteStatement(mention)],
     ),
   ];
 });
@@ -155,13 +157,13 @@ function findUptime(stop: LogLine, lines: readonly LogLine[]): number | undefine
 }
 
 /** A clean shutdown that the user did not ask for: repeated, or soon after the start. */
-const detectUnwantedStop: Check = inPastedText(({ lines, told = [], manager }) => {
+const detectUnwantedStop: Check = inPastedText(({ lines, userContext = [], manager }) => {
   const stops = lines.filter((line) => isStop(line));
   const [stop] = stops;
   if (stop === undefined) return [];
   const uptime = findUptime(stop, lines);
   const isSoon = uptime !== undefined && uptime < SOON_MS;
-  const complaints = told.filter(isComplaint);
+  const complaints = userContext.filter(isComplaint);
   const isRepeated = stops.reduce((sum, { count }) => sum + count, 0) > 2;
   // The kubelet ends a pod only if something is wrong.
   const isOfKubelet = manager?.kind === 'static-pod';

@@ -15,9 +15,10 @@ export function findMount({ facts, dataDir }: MemberEvidence): Mount | undefined
 
 export const citeEvent = (
   line: LogLine | undefined,
-  sign: Omit<Observation, 'text'>,
+  observation: Omit<Observation, 'text'>,
   more: readonly string[] = [],
-): Observation[] => (line === undefined ? [] : [{ ...citeLine(line), text: [quoteLine(line), ...more], ...sign }]);
+): Observation[] =>
+  line === undefined ? [] : [{ ...citeLine(line), text: [quoteLine(line), ...more], ...observation }];
 
 export const STALLS =
   /slow fdatasync|sync duration of|took too long|likely from slow disk|failed to send out heartbeat|lost (?:the )?leader|leader (?:changed|loss)|request timed out|Read timed out|deadline exceeded|starting a new election/i;

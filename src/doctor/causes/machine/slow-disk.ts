@@ -22,11 +22,11 @@ const OF_DISK = /slow fdatasync|sync duration of|took too long|likely from slow 
 const AT_ONCE =
   /\b(?:when(?:ever)?|while|during|since|every (?:night|day|sunday|hour|time)|nightly|each night|at (?:night|midnight|\d\d?[:.]\d\d)|same time|exactly)\b/i;
 
-const detectNamedJob: Check = ({ door, lines }) => {
+const detectNamedJob: Check = ({ source, lines }) => {
   const named = lines.find(
     ({ raw, program }) => program !== 'etcd' && JOB.test(raw) && !NO_JOB.test(raw) && !PAUSE.test(raw),
   );
-  const stall = door === 'lines' ? findLogged(lines, AT_ONCE.test(named?.raw ?? '') ? STALLS : OF_DISK) : undefined;
+  const stall = source === 'lines' ? findLogged(lines, AT_ONCE.test(named?.raw ?? '') ? STALLS : OF_DISK) : undefined;
   const job = JOB.exec(named?.raw ?? '')?.groups?.job;
   if (stall === undefined || named === undefined || job === undefined) return [];
   return {
@@ -76,7 +76,7 @@ function findShown({ lines }: Evidence): Observation | [] {
 
 /** What keeps the disk or the host of etcd busy: a job that the text names, or what metrics and top show. */
 const detectDiskLoad: Check = (evidence) => {
-  const shown = evidence.door === 'lines' ? findShown(evidence) : [];
+  const shown = evidence.source === 'lines' ? findShown(evidence) : [];
   return 'text' in shown ? shown : detectNamedJob(evidence);
 };
 

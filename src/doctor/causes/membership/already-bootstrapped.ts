@@ -68,9 +68,9 @@ const HAS_OTHERS =
 const IS_DOWN = /(?:127\.0\.0\.1|localhost|\[::1\]):(?:2379|2380|4001)\b.{0,120}refused|etcd cluster is unavailable/;
 
 /** The user mentions a new disk or host that fails to join: the other members still have its old entry. */
-const detectLostMember: Check = inPastedText(({ lines, told = [], printed = [] }) => {
-  const lost = told.filter(({ event }) => event === 'disk-lost' || event === 'host-remade');
-  const trouble = told.filter(({ event }) => event === 'complains');
+const detectLostMember: Check = inPastedText(({ lines, userContext = [], printed = [] }) => {
+  const lost = userContext.filter(({ event }) => event === 'disk-lost' || event === 'host-remade');
+  const trouble = userContext.filter(({ event }) => event === 'complains');
   const hasOthers = [...lost, ...trouble].some(({ quote }) => HAS_OTHERS.test(quote));
   const down = lines.filter(({ raw }) => IS_DOWN.test(raw));
   // etcd's own errors outrank the user's description.
@@ -127,10 +127,12 @@ const detectEmptyFollower: Check = inPastedText((evidence) => {
   };
 });
 
-const detectEmptyReturn: Check = ({ lines, told = [] }) => {
+const detectEmptyReturn: Check = ({ lines, userContext = [] }) => {
   const empty = lines.filter(({ raw }) => HAS_NOTHING.test(raw));
   const [line] = empty;
-  const lost = told.find(({ event }) => event === 'disk-lost' || event === 'host-remade' || event === 'restored');
+  const lost = userContext.find(
+    ({ event }) => event === 'disk-lost' || event === 'host-remade' || event === 'restored',
+  );
   if (line === undefined) return [];
   return {
     title: t`This member came back without its data, under its old entry in the member list`,

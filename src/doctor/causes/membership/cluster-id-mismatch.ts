@@ -141,9 +141,9 @@ const AFTER_RESET: Remedy = {
 };
 
 /** Each restore makes a new cluster, with an ID of its own unless the lists and the token are the same everywhere. */
-const detectRestoredCluster: Check = ({ lines, manager, told = [] }) => {
+const detectRestoredCluster: Check = ({ lines, manager, userContext = [] }) => {
   const refused = lines.filter(({ message }) => MISMATCH.test(message));
-  const restored = told.find(({ event }) => event === 'restored');
+  const restored = userContext.find(({ event }) => event === 'restored');
   const typed = lines.find(({ raw }) => /\bsnapshot restore\b|--cluster-reset/.test(raw));
   if (refused.length === 0 || (restored === undefined && typed === undefined)) return [];
   return {

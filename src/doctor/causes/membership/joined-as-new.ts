@@ -83,14 +83,14 @@ const CLONED = new RegExp(
 function findClones(evidence: Evidence): Observation | [] {
   const lists = listMemberLists(evidence).filter(({ line }) => line === undefined);
   const [only, ...others] = lists.at(-1)?.members ?? [];
-  const told = listSentences(evidence).find((each) => CLONED.test(each));
+  const mention = listSentences(evidence).find((each) => CLONED.test(each));
   const isOfSeveral = listSentences(evidence).some((each) =>
     /\b(?:all|both|each|two|three|five|other|others|[2-9])\b/i.test(each),
   );
-  if (told === undefined || only === undefined || others.length > 0 || !isOfSeveral) return [];
+  if (mention === undefined || only === undefined || others.length > 0 || !isOfSeveral) return [];
   return {
     title: t`The hosts were copied with etcd’s data, so each is the same cluster of one`,
-    text: [t`You write: "${told}"`, t`The member list has only ${only.name || only.url}.`],
+    text: [t`You write: "${mention}"`, t`The member list has only ${only.name || only.url}.`],
     instructions: [
       t`Names and addresses in the settings count only at the first start, and that was on the machine that was copied. Choose the host whose data counts, and leave that one as it is.`,
       ifOthersHealthy(
@@ -111,12 +111,12 @@ const startsAnew = (member: MemberEvidence): boolean =>
   parseInitialCluster(member).length > 1 && !/existing/.test(getSettingValue(member, 'initial-cluster-state'));
 
 /** The state defaults to "new". Only the user can say that the cluster existed before. */
-function compareSettings({ lines, members, told = [] }: Evidence): Observation | [] {
+function compareSettings({ lines, members, userContext = [] }: Evidence): Observation | [] {
   const foreign = lines.filter(({ raw }) => IS_FOREIGN.test(raw));
   const isAdded =
-    told.some(({ event }) => event === 'member-added') ||
+    userContext.some(({ event }) => event === 'member-added') ||
     lines.some(({ raw }) => /\bmember add\b|\bunstarted\b/.test(raw));
-  const remade = told.find(({ event }) => event === 'host-remade' || event === 'disk-lost');
+  const remade = userContext.find(({ event }) => event === 'host-remade' || event === 'disk-lost');
   const [member, ...others] = members.filter(({ settings }) => settings.length > 0);
   if ((!isAdded && remade === undefined) || foreign.length === 0 || others.length > 0) return [];
   if (member === undefined) {
@@ -141,7 +141,7 @@ function compareSettings({ lines, members, told = [] }: Evidence): Observation |
 }
 
 const detectOwnCluster: Check = (evidence) =>
-  evidence.door === 'lines'
+  evidence.source === 'lines'
     ? [findDefaults(evidence), findClones(evidence), compareLists(evidence), compareSettings(evidence)]
         .flat()
         .slice(0, 1)

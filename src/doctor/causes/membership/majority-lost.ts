@@ -139,7 +139,7 @@ function countBallot(evidence: Evidence): Count | undefined {
   };
 }
 
-function countTold(evidence: Evidence): Count | undefined {
+function countMentioned(evidence: Evidence): Count | undefined {
   const prose = listSentences(evidence);
   const some = prose.find((each) => {
     const { before, after } = SOME_GONE.exec(each)?.groups ?? {};
@@ -232,13 +232,13 @@ const detectMajorityLoss: Check = inPastedText((evidence) => {
   const hasReason = lines.some(({ raw }) => HAS_REASON.test(raw) && !(isGone && IS_UNNAMED.test(raw)));
   if (stuck.length === 0 || hasReason) return [];
   if ([detectJoinedAndGone(evidence)].flat().length > 0) return [];
-  const counts = [countListed(evidence), countBallot(evidence), countTold(evidence), countVotes(evidence)].flatMap(
+  const counts = [countListed(evidence), countBallot(evidence), countMentioned(evidence), countVotes(evidence)].flatMap(
     (each) => each ?? [],
   );
   const lost = counts.filter(({ total, down }) => total === 0 || (down < total && total - down < getQuorum(total)));
   const [count] = lost;
   if (count === undefined) return [];
-  const told = lost.find(({ isForGood }) => isForGood) ?? count;
+  const mention = lost.find(({ isForGood }) => isForGood) ?? count;
   return {
     ...(count.total > 0 && {
       title: t`Too few members are left: ${getQuorum(count.total)} of ${count.total} have to run, or the cluster has no leader`,
@@ -248,7 +248,7 @@ const detectMajorityLoss: Check = inPastedText((evidence) => {
       ...stuck.filter(({ raw }) => !IS_UNNAMED.test(raw)),
       ...lines.filter(({ raw, isProse }) => !isProse && IS_DOWN.test(raw)),
     ],
-    ...chooseSteps(evidence, told),
+    ...chooseSteps(evidence, mention),
   };
 });
 

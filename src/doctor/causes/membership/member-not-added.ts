@@ -24,7 +24,7 @@ const readList = ({ message, error }: LogLine): Listed[] =>
     url: groups?.urls?.split(' ')[0] ?? '',
   }));
 
-const format = (members: readonly Listed[]): string => members.map(({ name, url }) => `${name}=${url}`).join(',');
+const formatEntry = (members: readonly Listed[]): string => members.map(({ name, url }) => `${name}=${url}`).join(',');
 
 const isIn = (members: readonly Listed[], { url }: Listed): boolean =>
   members.some((each) => normalizeUrl(each.url) === normalizeUrl(url));
@@ -50,7 +50,7 @@ function explainDifference(
     ...each,
     name: configured.find((other) => isIn([each], other))?.name ?? each.name,
   }));
-  const right = named.every(({ name }) => name !== '') ? [t`The right list: ${format(named)}`] : [];
+  const right = named.every(({ name }) => name !== '') ? [t`The right list: ${formatEntry(named)}`] : [];
   if (first !== undefined) {
     const names = formatList(early.map(({ name }) => name));
     return {

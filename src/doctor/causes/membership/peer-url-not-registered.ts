@@ -14,12 +14,12 @@ const JOINS = /control-plane-join|kubeadm join|\bmember add\b|\betcd cluster to 
 const isLocal = (url = ''): boolean => isLoopback(parseUrl(url)?.host ?? 'localhost');
 
 /** A loopback peer URL works for a single member, until a second one joins. */
-const detectLoopbackPeer: Check = inPastedText(({ lines, printed = [], told = [] }) => {
+const detectLoopbackPeer: Check = inPastedText(({ lines, printed = [], userContext = [] }) => {
   const list = listFacts(printed, 'memberList').at(-1)?.fact ?? [];
   const local = list.find(({ name, peerUrls }) => name !== '' && isLocal(peerUrls[0]));
   const others = list.filter((each) => each !== local && !isLocal(each.peerUrls[0]));
   const joins = lines.filter(({ raw }) => JOINS.test(raw) && !/localhost|127\.0\.0\.1/.test(raw));
-  const isJoined = others.length > 0 || joins.length > 0 || told.some(({ event }) => event === 'member-added');
+  const isJoined = others.length > 0 || joins.length > 0 || userContext.some(({ event }) => event === 'member-added');
   if (local === undefined || !isJoined) return [];
   const client = parseUrl(local.clientUrls.find((url) => !isLocal(url)) ?? '');
   // ADDRESS would be filled with the listed peer URL, which is the wrong one.

@@ -52,10 +52,10 @@ const OF_ANY: Remedy = {
 
 /** Several hosts join at the same time, and etcd takes one new member after another. */
 const detectJoinedTogether: Check = inPastedText((evidence) => {
-  const { lines, manager, told = [] } = evidence;
+  const { lines, manager, userContext = [] } = evidence;
   const joining = listSentences(evidence).find(joinsTogether);
   const waiting = lines.filter(({ raw, isProse }) => isProse !== true && WAITS.test(raw));
-  const isTrouble = told.some(({ event }) => event === 'complains');
+  const isTrouble = userContext.some(({ event }) => event === 'complains');
   if (joining === undefined || waiting.length === 0 || !isTrouble) return [];
   if (lines.some(({ raw, isProse }) => isProse !== true && HAS_OTHER_REASON.test(raw))) return [];
   return {

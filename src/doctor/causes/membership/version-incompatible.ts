@@ -41,9 +41,9 @@ const IS_LEARNER =
 const IS_36 = /^v?3\.6(?:\.|$)/;
 
 /** A member that was promoted long ago is a learner again since the upgrade to etcd 3.6. */
-const detectReturnedLearner: Check = inPastedText(({ lines, told = [] }) => {
+const detectReturnedLearner: Check = inPastedText(({ lines, userContext = [] }) => {
   const learner = lines.filter(({ raw }) => IS_LEARNER.test(raw));
-  const upgrade = told.find(({ event }) => event === 'upgraded');
+  const upgrade = userContext.find(({ event }) => event === 'upgraded');
   const releases = [upgrade?.versions?.to ?? '', ...listNamedReleases(lines)];
   if (learner.length === 0 || upgrade === undefined || !releases.some((each) => IS_36.test(each))) return [];
   return {

@@ -44,11 +44,11 @@ const skipsCheck = (member: MemberEvidence): boolean =>
 /** One member refuses the other's source address although the certificate is valid. */
 const detectPeerSourceNotInSan = forEachMember((acceptor, evidence) =>
   hasClientAuth(acceptor, 'peer') && !skipsCheck(acceptor)
-    ? evidence.members.flatMap((caller) => (caller === acceptor ? [] : (refusal(evidence, caller, acceptor) ?? [])))
+    ? evidence.members.flatMap((caller) => (caller === acceptor ? [] : (checkCaller(evidence, caller, acceptor) ?? [])))
     : undefined,
 );
 
-function refusal(evidence: Evidence, caller: MemberEvidence, acceptor: MemberEvidence) {
+function checkCaller(evidence: Evidence, caller: MemberEvidence, acceptor: MemberEvidence) {
   const held = getPeerClientCertificate(caller);
   const [leaf] = held?.certificates ?? [];
   const address = findSource(evidence, caller, acceptor);

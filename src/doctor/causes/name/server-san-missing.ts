@@ -20,8 +20,8 @@ const APISIX_NAME: Remedy = {
 };
 
 /** Name mismatches in the wording of specific clients. */
-function detectNamesOfClients({ door, lines, program }: Evidence): Observation | [] {
-  const found = door === 'lines' ? lines.filter(({ raw }) => REFUSED_NAME.test(raw)) : [];
+function detectNamesOfClients({ source, lines, program }: Evidence): Observation | [] {
+  const found = source === 'lines' ? lines.filter(({ raw }) => REFUSED_NAME.test(raw)) : [];
   const name = found.flatMap(({ raw }) => Object.values(REFUSED_NAME.exec(raw)?.groups ?? {})).find(Boolean);
   const [first] = found;
   if (first === undefined) return [];

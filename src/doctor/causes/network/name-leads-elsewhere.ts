@@ -48,16 +48,16 @@ function listResolved(evidence: Evidence): Resolved[] {
 const ownAddresses = ({ addresses }: MemberEvidence): string[] =>
   addresses.map(normalizeIp).filter((address) => !isLoopback(address) && !address.startsWith('fe80:'));
 
-const isOf = (addresses: readonly string[], member: MemberEvidence): boolean =>
+const hasAddressOf = (addresses: readonly string[], member: MemberEvidence): boolean =>
   ownAddresses(member).some((each) => addresses.includes(each));
 
 const detectMisdirectedName: Check = (evidence) => {
   const all = listResolved(evidence);
   return all.flatMap(({ asker, name, owner, addresses }) => {
     const own = ownAddresses(owner);
-    if (own.length === 0 || isOf(addresses, owner)) return [];
-    const other = evidence.members.find((each) => each !== owner && isOf(addresses, each));
-    const right = all.find((each) => each.name === name && each.owner === owner && isOf(each.addresses, owner));
+    if (own.length === 0 || hasAddressOf(addresses, owner)) return [];
+    const other = evidence.members.find((each) => each !== owner && hasAddressOf(addresses, each));
+    const right = all.find((each) => each.name === name && each.owner === owner && hasAddressOf(each.addresses, owner));
     // From outside a name may rightly resolve to a router that forwards: only failing dials count.
     const fails = evidence.dials.some(
       ({ from, to, stage }) =>

@@ -17,9 +17,9 @@ const OF_SERVICE =
   /lookup (?:[\w-]{1,63}\.)?(?<service>[\w-]{1,63})\.(?<namespace>[\w-]{1,63})\.svc\b\S{0,100}(?: on \S{1,60}?)?: no such host/;
 
 /** A certificate check that ends in a failed look-up is about the certificate. */
-const ofCertificate = ({ raw }: LogLine): boolean => /does not match any of DNSNames/.test(raw);
+const isCertificateCheck = ({ raw }: LogLine): boolean => /does not match any of DNSNames/.test(raw);
 /** A system error kept the host from sending the query. */
-const isOwnFault = (line: LogLine): boolean => ofCertificate(line) || namesSystemError(line.raw);
+const isOwnFault = (line: LogLine): boolean => isCertificateCheck(line) || namesSystemError(line.raw);
 
 const isAboutCoreDns = judgeOnce(
   (lines) =>
@@ -111,7 +111,7 @@ export const nameUnknown: Cause = {
       match: OF_SERVICE,
       on: 'text',
       certainty: 'proved',
-      when: (line) => !ofCertificate(line),
+      when: (line) => !isCertificateCheck(line),
       instructions: [
         t`The name of a pod exists only while that pod is ready, and etcd is ready only once it has found the other members. So the headless service needs publishNotReadyAddresses: true in its spec (the annotation tolerate-unready-endpoints does not count any more).`,
         t`Otherwise the name is wrong: it has to be POD.SERVICE.NAMESPACE.svc, and that service has to exist with clusterIP: None and select the pods. A pod that does not exist yet has no name either: podManagementPolicy: Parallel starts all at once.`,
@@ -138,7 +138,7 @@ export const nameUnknown: Cause = {
     {
       match:
         /lookup (?<name>[\w.-]{1,253}) on (?:10\.\d{1,3}\.0\.(?:10|3)|169\.254\.\d{1,3}\.\d{1,3}):53: .{0,80}(?:i\/o timeout|refused)/,
-      when: (line) => !ofCertificate(line),
+      when: (line) => !isCertificateCheck(line),
       instructions: t`The DNS service of Kubernetes does not answer this pod. Check whether its pods run, and whether pods reach each other from one node to another: a firewall between the nodes, or the network plugin, is the usual reason.`,
       commands: [
         'kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide',
@@ -152,7 +152,7 @@ export const nameUnknown: Cause = {
       on: 'text',
       certainty: 'proved',
       summary: t`HOST cannot resolve $1.`,
-      when: (line, match) => !ofCertificate(line) && !isMistyped(match),
+      when: (line, match) => !isCertificateCheck(line) && !isMistyped(match),
     },
     {
       match:

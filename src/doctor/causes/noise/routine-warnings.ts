@@ -21,7 +21,7 @@ const asRoutine = (patterns: readonly Pattern[]): Pattern[] =>
 
 /** In a healthy saved cluster, rejecting a revoked certificate is intended. */
 const describeRevokedVisits: Check = (evidence) =>
-  evidence.door === 'profile' && isAllWell(evidence)
+  evidence.source === 'profile' && isAllWell(evidence)
     ? matchFirst(
         asRoutine([
           {

@@ -5,7 +5,7 @@ import type { MemberEvidence } from '../../evidence.ts';
 import { formatTime, getSettingValue, hasKnownSettings } from '../../queries.ts';
 import type { Cause, Check } from '../types.ts';
 
-const describeSettings: Check = ({ door, members }) => {
+const describeSettings: Check = ({ source, members }) => {
   const describe = (member: MemberEvidence): string => {
     const get = (flag: string): string => getSettingValue(member, flag) || t`(not shown)`;
     const access = hasClientAuth(member, 'client')
@@ -14,7 +14,7 @@ const describeSettings: Check = ({ door, members }) => {
     return t`${member.name} listens for clients at ${get('listen-client-urls')} and lets them in ${access}; it listens for peers at ${get('listen-peer-urls')}.`;
   };
   const shown = members.filter(hasKnownSettings);
-  return door === 'lines' && shown.length > 0 ? { text: shown.map(describe).join(' ') } : [];
+  return source === 'lines' && shown.length > 0 ? { text: shown.map(describe).join(' ') } : [];
 };
 
 const describeCertificates: Check = (evidence) => {

@@ -11,7 +11,7 @@ import type { Cause } from '../types.ts';
  */
 const detectPeersWithoutTls = forEachMember((member, evidence) => {
   const urls = findListed(getMemberList(evidence), member)?.peerUrls ?? [];
-  const isWanted = evidence.door === 'profile' && !getSettingValue(member, 'listen-peer-urls').startsWith('https:');
+  const isWanted = evidence.source === 'profile' && !getSettingValue(member, 'listen-peer-urls').startsWith('https:');
   return isWanted && urls.length > 0 && urls.every(isHttp)
     ? t`The member list has ${urls.join(', ')} for ${member.name}, but the profile requires https.`
     : undefined;

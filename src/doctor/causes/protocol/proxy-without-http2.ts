@@ -47,7 +47,7 @@ const FALLS_SILENT =
   /\b(?:watch\w*|events?|updates?|streams?)\b.{0,60}\b(?:stop\w*|no longer|silent\w*|hang\w*|lost|miss\w*)\b/i;
 
 /** A TCP balancer that closes idle connections, such as a watch without events. */
-const ofIdleWatches = (named: LogLine, cut: readonly LogLine[]): Observation => ({
+const describeIdleTimeout = (named: LogLine, cut: readonly LogLine[]): Observation => ({
   title: t`The load balancer in front of etcd closes connections that are quiet for a while, such as watches`,
   text: [quoteLine(named), ...cut.slice(0, 2).map(quoteLine)],
   lines: cut,
@@ -57,7 +57,7 @@ const ofIdleWatches = (named: LogLine, cut: readonly LogLine[]): Observation => 
   ],
 });
 
-const ofEndedTls = (named: LogLine, failed: readonly LogLine[]): Observation => ({
+const describeTlsTermination = (named: LogLine, failed: readonly LogLine[]): Observation => ({
   title: t`The load balancer in front of etcd ends TLS itself, so etcd does not get the client’s certificate`,
   text: [quoteLine(named), ...failed.slice(0, 2).map(quoteLine)],
   lines: failed,
@@ -78,7 +78,9 @@ const detectBalancer: Check = inPastedText(({ lines, clientSettings }) => {
   const failed = lines.filter(
     (line) => line !== ends && FAILS.test(line.raw) && !/\bx509: |no such host/.test(line.raw),
   );
-  return ends !== undefined && failed.length > 0 ? [ofEndedTls(ends, failed)] : detectCutOff(lines, forwards);
+  return ends !== undefined && failed.length > 0
+    ? [describeTlsTermination(ends, failed)]
+    : detectCutOff(lines, forwards);
 });
 
 function detectCutOff(lines: readonly LogLine[], forwards: boolean): Observation[] {
@@ -86,7 +88,7 @@ function detectCutOff(lines: readonly LogLine[], forwards: boolean): Observation
   const broken = lines.filter(({ raw, program }) => program !== 'etcd' && CUT_OFF.test(raw));
   const cut = broken.length > 0 ? broken : lines.filter(({ raw, isProse }) => isProse && FALLS_SILENT.test(raw));
   if (named !== undefined && cut.length > 0 && forwards && lines.some(({ raw }) => IDLE.test(raw)))
-    return [ofIdleWatches(named, cut)];
+    return [describeIdleTimeout(named, cut)];
   if (named === undefined || broken.length === 0) return [];
   return [
     {

@@ -13,7 +13,7 @@ export function listFailingPorts({ dials }: Evidence, { name, sample, process }:
   return new Set<Port>(isDown ? ['client', 'peer'] : ports);
 }
 
-const portOf = (flag: string): Port | undefined =>
+const getPortOfFlag = (flag: string): Port | undefined =>
   /^(?:peer-|listen-peer-|initial-)/.test(flag)
     ? 'peer'
     : /(?:cert|key|ca|crl)-file$|cert-auth$|auto-tls$|^(?:listen|advertise)-client-|allowed/.test(flag)
@@ -21,6 +21,6 @@ const portOf = (flag: string): Port | undefined =>
       : undefined;
 
 export const affectsPorts = (flag: string, trouble: ReadonlySet<Port>): boolean => {
-  const port = portOf(flag);
+  const port = getPortOfFlag(flag);
   return port !== undefined && trouble.has(port);
 };

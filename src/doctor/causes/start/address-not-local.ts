@@ -35,8 +35,8 @@ const hasIt = (address: string, { raw, host }: LogLine, before: LogLine): boolea
   raw.includes(address);
 
 /** An address that its host has only some time after it has booted: DHCP, a VPN, a floating address. */
-const detectLateAddress: Check = ({ lines, told = [] }) => {
-  const isAfterBoot = told.some(
+const detectLateAddress: Check = ({ lines, userContext = [] }) => {
+  const isAfterBoot = userContext.some(
     ({ event, quote }) => event === 'power-cut' || /\b(?:re)?boot(?:s|ed|ing)?\b/i.test(quote),
   );
   return lines.flatMap((line, index) => {

@@ -27,11 +27,11 @@ const detectLateStart: Check = inPastedText(({ lines }) => {
   const gaveUp = lines.find(({ raw, isProse }) => isProse !== true && GAVE_UP.test(raw));
   const end = gaveUp && getTime(gaveUp);
   if (gaveUp === undefined || end === undefined) return [];
-  const signs = lines.flatMap((line) => {
+  const starts = lines.flatMap((line) => {
     const time = line !== gaveUp && line.isProse !== true && LIVES.test(line.raw) ? getTime(line) : undefined;
     return time === undefined ? [] : { line, late: time - end };
   });
-  const [first] = signs.toSorted((a, b) => a.late - b.late);
+  const [first] = starts.toSorted((a, b) => a.late - b.late);
   if (first === undefined || first.late <= 0 || first.late > MAX_LATE_MS) return [];
   return {
     ...citeLine(gaveUp),

@@ -42,8 +42,8 @@ const ASKS =
 
 /** Hosts whose etcd does not run; undefined among them if the text does not name the host. */
 const listStopped = memoize((evidence: Evidence): ReadonlySet<string | undefined> => {
-  const { lines, printed = [], members, door } = evidence;
-  if (door !== 'lines')
+  const { lines, printed = [], members, source } = evidence;
+  if (source !== 'lines')
     return new Set(members.filter(({ notRunning }) => notRunning?.exitCode).map(({ name }) => name));
   const services = printed.flatMap(({ host, services = [] }) =>
     services.flatMap(({ name, isRunning }) => (isRunning ? [] : [host, name])),

@@ -39,10 +39,10 @@ const detectOwnCrash: Check = (evidence) => {
   const crash = lines.find(({ raw }) => OWN_CRASH.test(raw));
   const has = (pattern: RegExp): boolean => evidence.lines.some(({ raw }) => pattern.test(raw));
   if (crash === undefined) return [];
-  const sign = { hosts: crash.host === undefined ? [] : [crash.host], lines };
+  const observation = { hosts: crash.host === undefined ? [] : [crash.host], lines };
   if (has(UNALIGNED) && has(OF_ETCD))
     return {
-      ...sign,
+      ...observation,
       title: t`This etcd crashes over an error of its own that only 32-bit systems have`,
       text: [
         t`It happens at a 64-bit counter, which 32-bit processors reach only at certain addresses.`,
@@ -57,11 +57,11 @@ const detectOwnCrash: Check = (evidence) => {
   const isOfServer = has(OF_SERVER) || (release === undefined && listNamedReleases(evidence.lines).length > 0);
   if (release === undefined || better === undefined)
     return isOfServer
-      ? { ...sign, title: t`etcd crashed over an error of its own`, text: quoteLine(crash), ...ANY_RELEASE }
+      ? { ...observation, title: t`etcd crashed over an error of its own`, text: quoteLine(crash), ...ANY_RELEASE }
       : [];
   if (compareVersions(release, better) >= 0) return [];
   return {
-    ...sign,
+    ...observation,
     title: t`etcd {release} crashed over an error of its own`,
     text: [t`etcd ${release} crashed over an error in its own code.`, quoteLine(crash)],
     values: { release, better },
@@ -69,9 +69,9 @@ const detectOwnCrash: Check = (evidence) => {
 };
 
 /** "It works with 3.4.16, but not with 3.5.0": what a user compares points to the release. */
-const detectOtherRelease: Check = ({ lines, told = [] }) => {
-  const isTrouble = told.some(({ event }) => event === 'complains') || lines.some(({ error }) => error !== '');
-  if (!isTrouble || !told.some(({ event }) => event === 'works-elsewhere')) return [];
+const detectOtherRelease: Check = ({ lines, userContext = [] }) => {
+  const isTrouble = userContext.some(({ event }) => event === 'complains') || lines.some(({ error }) => error !== '');
+  if (!isTrouble || !userContext.some(({ event }) => event === 'works-elsewhere')) return [];
   const works = lines.flatMap(({ raw, isProse }) => (isProse ? (WORKS.exec(raw)?.groups?.release ?? []) : []))[0];
   const fails = listNamedReleases(lines).find((each) => each !== works);
   if (works === undefined || fails === undefined) return [];

@@ -17,10 +17,10 @@ const isNamedAsNew = (address: string, lines: readonly LogLine[]): boolean =>
     return /(?:\b(?:to|new|now|auf|neue?\w*)|→|->|为|на)[^.;]{0,20}$/i.test(before);
   });
 
-const detectFormerAddress: Check = ({ door, lines, told = [] }) => {
-  const changes = told.filter(({ event }) => event === 'address-changed');
+const detectFormerAddress: Check = ({ source, lines, userContext = [] }) => {
+  const changes = userContext.filter(({ event }) => event === 'address-changed');
   const failed =
-    door === 'lines' && changes.length > 0
+    source === 'lines' && changes.length > 0
       ? lines.filter((line) => isLookedFor(line) && !isNamedAsNew(line.remote ?? '', lines))
       : [];
   const addresses = unique(failed.flatMap(({ remote = [] }) => remote));

@@ -41,16 +41,16 @@ const FAILED_FIRST =
 
 /** systemd did not try to start etcd: something that the unit requires failed before. */
 const detectFailedDependency: Check = inPastedText(({ lines }) => {
-  const sign = lines.find(({ raw }) => DEPENDENCY.test(raw));
+  const failure = lines.find(({ raw }) => DEPENDENCY.test(raw));
   const first = lines.filter(({ raw }) => FAILED_FIRST.test(raw) && !/etcd\S*\.service: /.test(raw));
   const isMount = first.some(({ raw }) => /\.mount\b|device|mount/i.test(raw));
   return citeEvent(
-    sign,
+    failure,
     {
       title: isMount
         ? t`systemd does not start etcd, because a disk that its unit needs is not mounted`
         : t`systemd does not start etcd, because another unit that it needs has failed`,
-      lines: [...(sign === undefined ? [] : [sign]), ...first],
+      lines: [...(failure === undefined ? [] : [failure]), ...first],
       instructions: isMount
         ? t`Unlock or attach the disk, mount it, and start etcd then. Do not take the dependency away: without the disk etcd would start with an empty folder, as a new member.`
         : t`Start the unit that failed first, and solve what keeps it from starting; then start etcd.`,
@@ -68,9 +68,9 @@ const detectFailedDependency: Check = inPastedText(({ lines }) => {
 const MISSING_ENVIRONMENT = /Failed to load environment files/;
 
 const detectMissingEnvironment: Check = inPastedText(({ lines }) => {
-  const sign = lines.find(({ raw }) => MISSING_ENVIRONMENT.test(raw));
+  const failure = lines.find(({ raw }) => MISSING_ENVIRONMENT.test(raw));
   const file = lines.flatMap(({ raw }) => /^EnvironmentFile=(\/\S+)$/.exec(raw)?.[1] ?? [])[0];
-  return citeEvent(sign, {
+  return citeEvent(failure, {
     title: t`The file in EnvironmentFile= of the unit is missing or cannot be read`,
     lines: lines.filter(({ raw }) => MISSING_ENVIRONMENT.test(raw) || /Failed to run '[\w-]+' task/.test(raw)),
     ...(file !== undefined && { values: { file } }),

@@ -55,14 +55,14 @@ const WAS_USED =
 const detectRancherLeftovers: Check = ({ lines }) => {
   const failed = lines.filter(({ raw }) => NOT_HEALTHY.test(raw));
   const refused = lines.filter(({ raw }) => REFUSED.test(raw));
-  const told = lines.filter(({ raw }) => WAS_USED.test(raw));
+  const mentions = lines.filter(({ raw }) => WAS_USED.test(raw));
   const hasReason = lines.some(({ isOwn, error, level }) => isOwn && (/x509/.test(error) || level === 'fatal'));
   const [first] = failed;
-  if (first === undefined || hasReason || (refused.length === 0 && told.length === 0)) return [];
+  if (first === undefined || hasReason || (refused.length === 0 && mentions.length === 0)) return [];
   const hosts = NOT_HEALTHY.exec(first.raw)?.groups?.hosts?.split(/[\s,]+/) ?? [];
   return {
     title: t`The node still has certificates or data of an earlier cluster`,
-    text: [...told.slice(0, 1), ...refused.slice(0, 1), first].map(quoteLine),
+    text: [...mentions.slice(0, 1), ...refused.slice(0, 1), first].map(quoteLine),
     hosts,
     lines: [...failed, ...refused, ...lines.filter(({ raw }) => /cluster ID mismatch/i.test(raw))],
     ...FORMER_RANCHER,

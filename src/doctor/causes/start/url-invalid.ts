@@ -85,8 +85,8 @@ function correct(member: MemberEvidence, flag: (typeof FLAGS)[number]): Correcti
 }
 
 /** Only beside etcd’s refusal: a text may show settings with a part left out. */
-function detectWrongUrl({ door, lines, members }: Evidence): Observation[] {
-  const refusals: LogLine[] = door === 'lines' ? lines.filter(({ raw }) => REFUSED.test(raw)) : [];
+function detectWrongUrl({ source, lines, members }: Evidence): Observation[] {
+  const refusals: LogLine[] = source === 'lines' ? lines.filter(({ raw }) => REFUSED.test(raw)) : [];
   if (refusals.length === 0) return [];
   return members.flatMap((member) =>
     FLAGS.flatMap((flag): Observation | [] => {

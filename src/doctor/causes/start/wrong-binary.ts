@@ -53,7 +53,7 @@ const HAS_SELINUX =
 const HAS_NOEXEC = /\bnoexec\b/;
 
 /** @param closed folders and programs */
-const open = (closed: readonly string[], program: string): Remedy => ({
+const buildChmodRemedy = (closed: readonly string[], program: string): Remedy => ({
   instructions: [
     t`Let the user of etcd enter the folders above the program, and run it: mode 0755 for both. It is the program that is closed, and not the data: leave the data directory and its owner as they are.`,
     t`If an installer made these files, a later release of it may set them right by itself.`,
@@ -87,7 +87,7 @@ const LOOK: Remedy = {
   commands: ['namei -l {program}', 'findmnt -T {program}', 'ls -Z {program}'],
 };
 
-function explain(
+function explainDenial(
   { lines, printed = [] }: Evidence,
   program: string,
 ): Pick<Observation, 'title' | 'instructions' | 'commands'> & { text: string[] } {
@@ -97,7 +97,7 @@ function explain(
     return {
       title: t`The user that runs etcd may not run the program {program}`,
       text: closed.map(describeMode),
-      ...open(
+      ...buildChmodRemedy(
         closed.map(({ path }) => path),
         program,
       ),
@@ -114,10 +114,10 @@ function explain(
 
 /** The executable exists, but the kernel refuses to run it. Pasted listings, mounts and the distribution decide why. */
 const detectRefusedProgram: Check = (evidence) => {
-  const refused = evidence.door === 'lines' ? findRefused(evidence.lines) : [];
+  const refused = evidence.source === 'lines' ? findRefused(evidence.lines) : [];
   const [first] = refused;
   if (first === undefined) return [];
-  const { text, ...explained } = explain(evidence, first.program);
+  const { text, ...explained } = explainDenial(evidence, first.program);
   const { host } = first.line;
   return {
     ...explained,

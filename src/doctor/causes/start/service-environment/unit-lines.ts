@@ -23,17 +23,17 @@ const BY_EXIT_CODE: Readonly<Record<number, string>> = {
 };
 
 /** systemd ignores failures of values that begin with "-". */
-const find = ({ directives = [] }: MemberEvidence, key: string): Directive[] =>
+const listDirectives = ({ directives = [] }: MemberEvidence, key: string): Directive[] =>
   directives.filter((each) => each.key === key && !/^[@:+!|]*-/.test(each.value));
 
 function listFaulty(member: MemberEvidence): Directive[] {
   const { said = '', exitCode } = member.notRunning ?? {};
   // The exit code may be that of an earlier run.
   if (/\bresources\b/.test(said))
-    return find(member, 'EnvironmentFile').filter(({ value }) => member.facts?.files[value] === undefined);
-  if (exitCode !== undefined) return find(member, BY_EXIT_CODE[exitCode] ?? '');
+    return listDirectives(member, 'EnvironmentFile').filter(({ value }) => member.facts?.files[value] === undefined);
+  if (exitCode !== undefined) return listDirectives(member, BY_EXIT_CODE[exitCode] ?? '');
   // Without a code of its own, etcd has not run: a command before it failed.
-  return /\bexit-code\b/.test(said) ? find(member, 'ExecStartPre') : [];
+  return /\bexit-code\b/.test(said) ? listDirectives(member, 'ExecStartPre') : [];
 }
 
 const REFUSED_FLAGS = /valid flag|verify(?:ing)? flags|provided but not defined|etcd --help/;
@@ -119,16 +119,16 @@ function explainSilence(
   };
 }
 
-function judgeType({ lines }: Evidence): Observation[] {
+function checkServiceType({ lines }: Evidence): Observation[] {
   const { rows, text } = findCommand(lines, /^ExecStart=.*\S/);
   const command = text.replace(/^ExecStart=/, '');
   if (!/\betcd\b/.test(command)) return [];
   const type = findValue(lines, 'Type') ?? 'simple';
   const create = (
-    signs: readonly LogLine[],
+    logged: readonly LogLine[],
     found: Pick<Observation, 'title' | 'instructions' | 'commands'> | undefined,
   ): Observation[] =>
-    found === undefined || signs.length === 0
+    found === undefined || logged.length === 0
       ? []
       : [
           {
@@ -136,9 +136,9 @@ function judgeType({ lines }: Evidence): Observation[] {
             text: [
               ...(type === 'simple' ? [] : [`Type=${type}`]),
               ...rows.slice(0, 1).map(quoteLine),
-              ...signs.map(quoteLine),
+              ...logged.map(quoteLine),
             ],
-            lines: signs,
+            lines: logged,
           },
         ];
   const waits = lines.filter((line) => WAITS.test(line.raw) && !isOfOtherService(line, lines));
@@ -187,4 +187,4 @@ function findFailedCommand({ lines }: Evidence): Observation | [] {
 
 /** A pasted unit that does not fit how etcd behaves, or runs something before it that fails. */
 export const detectUnitMisfit: Check = (evidence) =>
-  evidence.door === 'lines' ? [judgeType(evidence), findFailedCommand(evidence)].flat() : [];
+  evidence.source === 'lines' ? [checkServiceType(evidence), findFailedCommand(evidence)].flat() : [];
