@@ -1,7 +1,7 @@
 /** `adopt` of a cluster on hosts in memory: what it says, and the profile that it saves. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { KEYS } from '../../../src/ca/vault/host-renewal.ts';
 import { createAppServices } from '../../../src/commands/app/services.ts';
@@ -58,6 +58,19 @@ describe('a cluster without TLS', () => {
     expect((await parseProfile()).hosts[1]).toMatchObject({ name: 'pi2', address: '10.0.11.2' });
     pi2.refusesLogins = true;
     await adopt('--name refused --json', 0, '"failed":[');
+  });
+
+  it('takes no member for failed whose login the user interrupts', async () => {
+    await start('pi1');
+    await cluster.serve('pi2');
+    await cluster.etcd.halt('pi2');
+    const stop = new AbortController();
+    const login = vi.spyOn(pi2, 'refusesLogins', 'get').mockImplementation(() => {
+      stop.abort();
+      return true;
+    });
+    await cluster.expectRun(ADOPT, 130, 'Interrupted', { signal: stop.signal }).finally(() => login.mockRestore());
+    await expect(readProfile('etcd')).rejects.toMatchObject({ code: 'ENOENT' });
   });
 
   it('is refused while a member serves whose host cannot be read', async () => {
