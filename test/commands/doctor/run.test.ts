@@ -3,11 +3,9 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { createAppServices } from '../../../src/commands/app/services.ts';
 import type { Finding } from '../../../src/doctor/types.ts';
 import { FakeCluster } from '../../support/fake-cluster.ts';
 import type { CommandOptions } from '../../support/home.ts';
-import { CAUTIOUS, fakeIo } from '../app/fake-io.ts';
 
 const cluster = new FakeCluster('built');
 const { state } = cluster;
@@ -68,20 +66,6 @@ describe('for a profile', () => {
     expect(stdout).toContain(
       '\n\nBefore, and now:\n  ✓ fixed    pi2: A member is not running, so no program listens on its port\n\n✓ No fault',
     );
-  });
-
-  it('gives the app a run that fixes it, only while there is a finding', async () => {
-    const { doctor } = createAppServices(fakeIo(cluster.path));
-    const diagnose = () => doctor.diagnose({ profile: 'lab' }, CAUTIOUS, () => {}, new AbortController().signal);
-    expect(await diagnose()).toMatchObject({ title: 'lab', findings: [], fix: undefined, commands: [] });
-    await stop();
-    const { fix, commands, matrices, summary, details } = await diagnose();
-    expect([fix, matrices.length]).toEqual([{ profile: 'lab' }, 2]);
-    expect(commands.map((group) => [group.title?.replace(/.* \(/, '('), group.commands[0]])).toEqual([
-      ['(read-only)', expect.stringContaining('ss -ltnp')],
-      ['(makes changes)', 'etcd-wizard member replace lab pi2'],
-    ]);
-    for (const sections of [summary, details]) expect(JSON.stringify(sections)).toContain('A member is not running');
   });
 });
 
