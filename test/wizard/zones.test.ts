@@ -1,0 +1,35 @@
+/** How many members and which zones a cluster can lose without losing its quorum. */
+
+import { describe, expect, it } from 'vitest';
+import { reduce, startWizard } from '../../src/wizard/reducer.ts';
+import { describeFaultTolerance, describeZones } from '../../src/wizard/zones.ts';
+
+const zoned = (...zones: (string | undefined)[]) => zones.map((zone, index) => ({ name: `pi${index + 1}`, zone }));
+
+describe('the fault tolerance summary', () => {
+  it.each([
+    [['a', 'b', 'c'], 'You can lose any single zone.'],
+    [['a', 'b', 'c', 'a', 'b'], 'You can lose any single zone.'],
+    [['a', 'a', 'b'], 'Losing zone a stops the cluster: fewer than 2 of 3 members would be left.'],
+    [['a', 'a', 'b', 'b'], 'Losing zone a or b stops the cluster: fewer than 3 of 4 members would be left.'],
+    [['a', 'a', 'a'], 'Losing zone a stops the cluster: fewer than 2 of 3 members would be left.'],
+    [['a', 'b', undefined], 'Give pi3 a zone, too, to see which zone you can lose.'],
+    [['a', undefined, undefined], 'Give pi2, pi3 a zone, too, to see which zone you can lose.'],
+    [[undefined, undefined, undefined], undefined],
+    [['a', 'b'], undefined],
+    [['a'], undefined],
+  ])('describes zones %j: %s', (zones, sentence) => {
+    expect(describeZones(zoned(...zones))).toBe(sentence);
+  });
+
+  it('advises against an even number of members but lets the user continue', () => {
+    expect(describeFaultTolerance(zoned('a', 'b', 'c', 'd'))).toBe(
+      '4 members: the cluster keeps working when any 1 is down. 4 members survive no more failures than 3; an odd number is better. You can lose any single zone.',
+    );
+    expect(describeFaultTolerance(zoned(undefined, undefined))).toMatch(
+      /^2 members: both are needed\. Three keep working/,
+    );
+    const two = reduce(startWizard(), { type: 'addHosts', text: '10.0.0.1, 10.0.0.2' });
+    expect(reduce({ ...two, current: 'hosts' }, { type: 'next', text: '' }).current).toBe('addressing');
+  });
+});
