@@ -1,6 +1,6 @@
 /** Progress of the doctor's work: one row for each host with its checks. */
 
-import { type ReactNode, useEffect, useRef, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { t } from '../../src/base/language.ts';
 import { type Checks, recordCheck } from '../../src/doctor/progress.ts';
 import { useTicker, useWindowSize } from '../../src/terminal/ink.ts';
@@ -10,6 +10,7 @@ import { Frame } from '../frame.tsx';
 import { useBindings } from '../keys.tsx';
 import { BLANK, bold, dim, justify, line, paragraph, spinner } from '../lines.ts';
 import { type PromptQueue, usePrompt } from '../prompt-queue.ts';
+import { useLatest } from '../use-latest.ts';
 import { ConfirmScreen } from './confirm-screen.tsx';
 import { renderChecks } from './doctor-lines.ts';
 import { PromptScreen } from './prompt-screen.tsx';
@@ -98,8 +99,7 @@ function useJob<Result>({ run, prompts, onDone, onFailed }: DoctorRunProps<Resul
   const [notes, setNotes] = useState<string[]>([]);
   const [confirmation, setConfirmation] = useState<Confirmation>();
   const [stop] = useState(() => new AbortController());
-  const end = useRef({ onDone, onFailed });
-  end.current = { onDone, onFailed };
+  const end = useLatest({ onDone, onFailed });
   // biome-ignore lint/correctness/useExhaustiveDependencies: the work is begun once
   useEffect(() => {
     let isShown = true;
