@@ -39,7 +39,6 @@ async function runWithoutLists(): Promise<{ events: RunEvent[]; error: unknown }
       journal: async () => {},
       saveResolved: async () => {},
       forgetProof: async () => {},
-      notifySecret: { update: async () => {} },
       acceptedWarnings: { mark: async (plan: Plan) => plan, add: async () => {} },
       cas: { writeTrusted: async () => {}, rotation: async () => undefined },
     },

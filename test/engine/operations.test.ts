@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { endOperations, listOwnRequests } from '../../src/engine/journal.ts';
 import type { ConvergeOptions, Operation } from '../../src/engine/options.ts';
+import { FEATURE_HOOKS } from '../../src/features/index.ts';
 import type { UnfinishedOperation } from '../../src/plan/controller-state.ts';
 
 const REQUESTS = {
@@ -38,6 +39,10 @@ it.each<[string, Operation, string[]]>([
   const end = async (isOver: (each: UnfinishedOperation) => boolean) => {
     open = begun.filter((each) => !isOver(each)).map(({ kind, members }) => `${kind} ${members}`);
   };
-  await endOperations({ operation, state: { operations: { end } }, now: Date.now } as unknown as ConvergeOptions);
+  await endOperations({
+    operation,
+    journalKinds: FEATURE_HOOKS.journalKinds,
+    state: { operations: { end } },
+  } as unknown as ConvergeOptions);
   expect(open).toEqual(expected);
 });

@@ -32,7 +32,7 @@ beforeEach(async () => {
   const options = {
     profile: input.profile,
     profileName: 'homelab',
-    state: { read: async () => input.state, cas: {}, notifySecret: { read: async () => undefined } },
+    state: { read: async () => input.state, cas: {} },
     takeOver: [],
     operation: REPLAY,
     now: () => input.now,

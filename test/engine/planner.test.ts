@@ -50,8 +50,7 @@ async function prepare(plan: object, { changes, signs, member, ...more }: Given 
 
 describe('the input of a plan', () => {
   it('has checksums in the place of secrets', async () => {
-    const { input } = await prepare({}, { notifySecret: '', copySecrets: { password: 'pw' } });
-    expect(input?.notifySecret).toBe(sha256(''));
+    const { input } = await prepare({}, { copySecrets: { password: 'pw' } });
     expect(Object.values(input?.copySecrets ?? {})).toEqual([sha256('pw')]);
   });
 

@@ -1,6 +1,5 @@
 /** One plan of each kind, as operations make them. */
 import type { Remediation } from '../../src/doctor/fix/remediation.ts';
-import { DRILL } from '../../src/features/drill/plan.ts';
 import { createFix } from '../../src/features/replay/repair.ts';
 import { RESTART } from '../../src/features/restart/run.ts';
 import { createRestore } from '../../src/features/snapshots/restore/operation.ts';
@@ -42,7 +41,6 @@ export const SITUATIONS: Readonly<Record<string, () => Plan>> = {
   'a member’s other address': () =>
     planMemberUpdate(changed(({ input }) => Object.assign(input.profile.etcd, { peerPort: 2390 }))),
   'a restart': () => planOperation(healthyWorld(), { command: '', allowed: { postpones: true }, plan: RESTART }),
-  'a drill': () => planOperation(healthyWorld(), { command: '', allowed: { postpones: true }, plan: DRILL }),
   'a restore': () => planOperation(healthyWorld(), createRestore({ ...RESTORE, isNamed: true })),
   'a fix': () => planOperation(healthyWorld(), createFix('homelab', { remediation: clock })),
   'an end': () =>

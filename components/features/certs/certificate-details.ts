@@ -52,7 +52,7 @@ function renderDaysLeft(info: CertificateInfo, now: number) {
 }
 
 /** Formatted like openssl if that fits, otherwise without colons, so that it can be copied from one line. */
-export function renderFingerprint(fingerprint: string, cells: number): Line[] {
+function renderFingerprint(fingerprint: string, cells: number): Line[] {
   const colons = fingerprint.replace(/^SHA256:/, '');
   const room = cells - INDENT - LABEL;
   const bare = colons.replaceAll(':', '');

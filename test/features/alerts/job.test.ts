@@ -1,9 +1,12 @@
 /** Where a host gets the secret of the alert service from. */
 import { afterEach, expect, it } from 'vitest';
 import { forgetKnown } from '../../../src/base/secrets/known.ts';
-import { setUpAlerts } from '../../../src/features/alerts/job.ts';
+import { sha256 } from '../../../src/base/sha256.ts';
+import type { ConvergeOptions } from '../../../src/engine/options.ts';
+import { alertsJob, setUpAlerts } from '../../../src/features/alerts/job.ts';
 import { SECRET_FILE } from '../../../src/features/alerts/plan.ts';
 import { type Files, setUp } from '../../engine/apply/set-up-job.ts';
+import { profileOf } from '../../etcd/fixtures.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 
 afterEach(forgetKnown);
@@ -34,5 +37,12 @@ it('a host whose test message fails names the last line of the script’s output
     message: expect.stringContaining('it cannot write to you'),
     why: expect.stringContaining('It is refused.'),
     next: expect.arrayContaining([expect.stringContaining('take "notify" out of the profile')]),
+  });
+});
+
+it('a plan gets only the checksum of a new secret', async () => {
+  const run = { profile: profileOf(), notifySecret: 'tk_given' } as ConvergeOptions;
+  expect(await alertsJob.readInput(run, [], { ca: {}, issued: {}, clients: {} })).toEqual({
+    notifySecret: sha256('tk_given'),
   });
 });
