@@ -2,7 +2,7 @@
 
 import { cleanLine } from '../../base/clean.ts';
 import { quote } from '../../base/quote.ts';
-import type { MemberEvidence } from '../evidence.ts';
+import type { Manager, ManagerKind, MemberEvidence } from '../evidence.ts';
 import type { Platform } from './platform.ts';
 
 /** Each command is '' if it does not exist, or if the service manager is unknown. */
@@ -168,6 +168,23 @@ const toWord = (name: string | undefined): string | undefined =>
 /** The default if no service manager is known. */
 export const USUAL_SERVICE = createUnit('etcd');
 
+/** undefined: the commands depend on the container that was found. */
+const SERVICES: Record<ManagerKind, ((name: string | undefined, manager: Manager) => Service) | undefined> = {
+  systemd: (name = 'etcd') => createUnit(name),
+  openrc: (name, { logFile }) => createOpenrcService(name ?? 'etcd', toWord(logFile)),
+  'static-pod': undefined,
+  container: undefined,
+  k3s: (name = 'k3s') => createUnit(name),
+  pod: createPod,
+  k0s: () => K0S,
+  rke: () => createContainer('sudo docker', 'etcd'),
+  snap: (name = 'etcd') => createSnap(name),
+  talos: () => TALOS,
+  windows: () => WINDOWS,
+  'etcd-manager': () => ETCD_MANAGER,
+  command: () => NONE,
+};
+
 export function describeService(
   { manager, container }: Pick<MemberEvidence, 'manager' | 'container'>,
   platforms: readonly Platform[] = [],
@@ -176,17 +193,8 @@ export function describeService(
   if (special !== undefined) return special;
   const name = toWord(manager?.name);
   const { tool, owner } = container ?? (manager?.kind === 'container' ? { tool: 'docker' } : {});
-  if (manager?.kind === 'systemd') return createUnit(name ?? 'etcd');
-  if (manager?.kind === 'k3s') return createUnit(name ?? 'k3s');
-  if (manager?.kind === 'openrc') return createOpenrcService(name ?? 'etcd', toWord(manager.logFile));
-  if (manager?.kind === 'pod') return createPod(name);
-  if (manager?.kind === 'k0s') return K0S;
-  if (manager?.kind === 'rke') return createContainer('sudo docker', 'etcd');
-  if (manager?.kind === 'snap') return createSnap(name ?? 'etcd');
-  if (manager?.kind === 'talos') return TALOS;
-  if (manager?.kind === 'windows') return WINDOWS;
-  if (manager?.kind === 'etcd-manager') return ETCD_MANAGER;
-  if (manager?.kind === 'command') return NONE;
+  const create = manager && SERVICES[manager.kind];
+  if (create) return create(name, manager);
   if (manager === undefined && container === undefined) return NONE;
   if (tool === undefined) return createStaticPod(toWord(container?.id));
   const account = toWord(owner);
