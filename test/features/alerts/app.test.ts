@@ -36,3 +36,9 @@ it('the menu names the present address, and can turn alerts off', async () => {
     'nothing to do',
   );
 });
+
+it('health reports a host that could not send an alert', async () => {
+  await cluster.configure('notify: { to: "ntfy:https://ntfy.example/lab" }');
+  cluster.hosts.pi1.answer = () => ({ stdout: `failed ${Math.floor(Date.now() / 1000)} The disk is full.\n` });
+  await cluster.expectRun('health lab', 0, 'pi1: its host could not write to you now. The disk is full.');
+});

@@ -47,16 +47,12 @@ it('checks the only saved cluster, and refuses to guess among several', async ()
 });
 
 it('reports what the hosts do by themselves', async () => {
-  await cluster.configure('snapshots: { every: 1d, keep: 3 }\nnotify: { to: "ntfy:https://ntfy.example/lab" }');
+  await cluster.configure('snapshots: { every: 1d, keep: 3 }');
   await cluster.run(['certs', 'list', './lab.yaml', '--accept-new-host-keys']);
   const now = Math.floor(Date.now() / 1000);
   hosts.pi1.answer = () => ({ stdout: `ok ${now} Saved revision 7.\n` });
   hosts.pi2.answer = () => ({ stdout: `failed ${now} The disk is full.\n` });
-  await cluster.expectRun(HEALTH, 0, [
-    'pi2: its host saves no snapshots now. The disk is full.',
-    'pi2: its host could not write to you now. The disk is full.',
-    'The hosts last looked after each other at',
-  ]);
+  await cluster.expectRun(HEALTH, 0, ['pi2: its host saves no snapshots now. The disk is full.']);
 });
 
 it('goes on until it is interrupted', async () => {
