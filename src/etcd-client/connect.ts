@@ -5,8 +5,8 @@ import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { getErrorCode } from '../base/errors.ts';
-import { keepResults } from '../base/keep-results.ts';
 import { t } from '../base/language.ts';
+import { memoizeRecent } from '../base/memoize.ts';
 import { unlessAborted } from '../base/parallel.ts';
 import { dialDirectly } from '../hosts/dial.ts';
 import { DialError } from '../hosts/transport.ts';
@@ -59,7 +59,7 @@ export function getSecureContext({ caPem, certPem, keyPem }: Partial<TlsCredenti
 }
 
 /** All connections of a run present the same few files, and OpenSSL takes milliseconds to read them. */
-const createContext = keepResults(8, (files: string) =>
+const createContext = memoizeRecent(8, (files: string) =>
   // As in Go, every certificate in the CA file is an anchor, including intermediates.
   createSecureContext({ ...JSON.parse(files), minVersion: 'TLSv1.2', allowPartialTrustChain: true }),
 );

@@ -2,8 +2,8 @@
 
 import { type KeyObject, X509Certificate } from 'node:crypto';
 import { WizardError } from '../base/errors.ts';
-import { keepResults } from '../base/keep-results.ts';
 import { t } from '../base/language.ts';
+import { memoizeRecent } from '../base/memoize.ts';
 import { uniqueBy } from '../base/unique.ts';
 import { type Extensions, readExtensions } from './certificate-extensions.ts';
 import { expectTag, readElement, readOid, readSequence, readSmallInteger, readTime, TAG } from './der-reader.ts';
@@ -46,7 +46,7 @@ export const parseChain = (pem = ''): Certificate[] => (pem.trim() === '' ? [] :
 export const parseCertificate = (der: Buffer): Certificate => parseLatin1(der.toString('latin1'));
 
 /** A cluster shows the same few certificates on every connection and in its files; parsing one takes milliseconds on a Pi. */
-const parseLatin1 = keepResults(200, (text: string): Certificate => {
+const parseLatin1 = memoizeRecent(200, (text: string): Certificate => {
   const der = Buffer.from(text, 'latin1');
   try {
     const x509 = new X509Certificate(der);

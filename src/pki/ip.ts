@@ -1,6 +1,6 @@
 /** IP addresses as certificates hold them: 4 or 16 bytes. */
 import { isIP, SocketAddress } from 'node:net';
-import { keepResults } from '../base/keep-results.ts';
+import { memoizeRecent } from '../base/memoize.ts';
 
 /**
  * Parses an address. IPv4 written as IPv6 (`::ffff:10.0.0.1`) becomes four bytes, as in Go's `net.IP.To4`.
@@ -38,7 +38,7 @@ export function formatIp(bytes: Uint8Array): string | undefined {
  * Gives every spelling of an address the same form, so that strings can be compared. Returns any other text unchanged. Plans compare the
  * addresses of all pairs of hosts.
  */
-export const normalizeIp = keepResults(1000, (text: string): string => {
+export const normalizeIp = memoizeRecent(1000, (text: string): string => {
   const bytes = parseIp(text);
   return (bytes && formatIp(bytes)) ?? text;
 });

@@ -5,8 +5,8 @@
 
 import type { FileFact, HostFacts } from '../base/facts.ts';
 import { formatCount, formatList } from '../base/format.ts';
-import { keepResults } from '../base/keep-results.ts';
 import { t } from '../base/language.ts';
+import { memoizeRecent } from '../base/memoize.ts';
 import { sha256 } from '../base/sha256.ts';
 import { readProcessSettings } from '../etcd/setting.ts';
 import { parseCrl } from '../pki/crl.ts';
@@ -30,7 +30,7 @@ export const identifyAuthority = ({ publicKey }: Pick<CertificateInfo, 'publicKe
  * All known revoked certificates. The CRLs on hosts count, too: this machine may have older records than another one that revoked since, or none after
  * `profile recover`, and adopted members may have a list of their own.
  */
-export const listRevoked = keepResults(1, (cluster: ClusterView): RevokedCertificate[] => {
+export const listRevoked = memoizeRecent(1, (cluster: ClusterView): RevokedCertificate[] => {
   const known = cluster.input.state.resolved?.revoked ?? [];
   const serials = new Set(known.map(({ serial }) => serial));
   const found = PORTS.flatMap((port) => {
@@ -79,7 +79,7 @@ export interface Revocations {
 }
 
 /** The certificates that need a CRL entry: certificates of a CA that members no longer trust are refused anyway. */
-export const getRevocations = keepResults(1, (cluster: ClusterView): Revocations => {
+export const getRevocations = memoizeRecent(1, (cluster: ClusterView): Revocations => {
   const kept = findSerialInUse(cluster);
   const revoked = listRevoked(cluster).filter(({ serial }) => serial !== kept);
   // Another CA may have signed a former one, and accepts its certificates.

@@ -5,7 +5,7 @@ import { type Check, ifOthersHealthy, ifQuorumLost, type Remedy } from '../cause
 import { quoteStatement } from '../context/support.ts';
 import { quoteLine } from '../engine/patterns.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { judgeOnce } from '../log/whole-text.ts';
+import { memoizeByLog } from '../log/whole-text.ts';
 import { inPastedText } from './helpers.ts';
 
 export const IS_SILENT = /deadline exceeded|timed? ?out|unhealthy|cluster is unavailable/i;
@@ -19,7 +19,7 @@ export const HAS_REASON = /x509|tls: |refused|no such host|no route|denied|flag 
 export const NEVER_LED = /\[logterm: 1, index: (?<size>[2-9])\] sent (?:Msg(?:Pre)?Vote|vote) request/;
 
 /** Whether the cluster has never had a leader, as when only the first of several members was started. */
-export const hasNeverLed = judgeOnce((lines) => lines.some(({ raw }) => NEVER_LED.test(raw)));
+export const hasNeverLed = memoizeByLog((lines) => lines.some(({ raw }) => NEVER_LED.test(raw)));
 
 /** The user asks for help, and the member list is the only evidence. */
 export const isListAllThereIs = ({ lines, userContext = [] }: Evidence): boolean =>
@@ -34,7 +34,7 @@ export const isListAllThereIs = ({ lines, userContext = [] }: Evidence): boolean
   );
 
 /** Votes are asked of one other member alone, and it never answered. */
-export const isWithoutOnlyOther = judgeOnce((lines: readonly LogLine[]) => {
+export const isWithoutOnlyOther = memoizeByLog((lines: readonly LogLine[]) => {
   const asked = lines.flatMap(
     ({ raw }) => /sent (?:Msg(?:Pre)?Vote|vote) request to ([0-9a-f]{8,16})/.exec(raw)?.[1] ?? [],
   );

@@ -2,8 +2,8 @@
 
 import type { Pattern } from '../causes/types.ts';
 import type { LogLine } from '../evidence.ts';
-import { isServedAt } from '../log/handed-out.ts';
-import { judgeOnce } from '../log/whole-text.ts';
+import { isServedAt } from '../log/advertised-urls.ts';
+import { memoizeByLog } from '../log/whole-text.ts';
 import type { Certainty } from '../types.ts';
 
 type Lines = readonly LogLine[];
@@ -19,7 +19,7 @@ export const isFromItself = ({ remote, host, message }: LogLine, lines: Lines): 
   !/peer endpoint/.test(message);
 
 /** The rejected side logs an error, too. */
-const listComplaints = judgeOnce((lines) => ({
+const listComplaints = memoizeByLog((lines) => ({
   ofGateway: lines.some(
     ({ program, raw }) =>
       program !== 'etcdctl' &&

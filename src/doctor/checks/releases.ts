@@ -3,7 +3,7 @@
 import { unique } from '../../base/unique.ts';
 import { compareVersions } from '../../etcd/versions.ts';
 import type { Evidence, LogLine } from '../evidence.ts';
-import { judgeOnce } from '../log/whole-text.ts';
+import { memoizeByLog } from '../log/whole-text.ts';
 
 /** One digit before the first dot and nothing after the third number, which excludes IP addresses. */
 const NUMBER = String.raw`v?(\d\.\d{1,2}\.\d{1,2})(?![.\d]*\d)`;
@@ -22,7 +22,7 @@ const ALSO_NAMED =
   /(?<=(?:\b(?:to|from|and|or|with|in|on|of|than|versions?|releases?)|->|[,/]) ?)v?([23]\.\d\.\d{1,2})(?![.\d]*\d)/g;
 
 /** In the order in which the text names them. */
-export const listNamedReleases = judgeOnce((lines): string[] =>
+export const listNamedReleases = memoizeByLog((lines): string[] =>
   unique(
     lines.flatMap(({ raw }) =>
       [...raw.matchAll(NAMED), ...(/\betcd/i.test(raw) ? raw.matchAll(ALSO_NAMED) : [])].flatMap(

@@ -1,7 +1,7 @@
 /** Where the programs that set up etcd keep the files that a client of it needs. */
 
 import type { Evidence } from '../evidence.ts';
-import { judgeOnce } from '../log/whole-text.ts';
+import { memoizeByLog } from '../log/whole-text.ts';
 import { listPlatforms } from './platform.ts';
 
 export interface ClientFiles {
@@ -45,7 +45,7 @@ const getRancherFiles = (name: 'k3s' | 'rke2'): ClientFiles => {
 };
 
 /** A static pod of the control plane: kubeadm’s etcd is named after its node. */
-const isOfKubeadm = judgeOnce((lines) =>
+const isOfKubeadm = memoizeByLog((lines) =>
   lines.some(({ raw }) =>
     /\bkubeadm\b|\/etc\/kubernetes\/(?:manifests|pki\/etcd)|\bkube-system\b.{0,80}\betcd-|\betcd-\S+.{0,80}\bkube-system\b|\bk8s_etcd_/.test(
       raw,

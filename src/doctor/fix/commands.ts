@@ -17,7 +17,7 @@ import {
   TRY_MANAGER,
 } from '../evidence.ts';
 import { readClientFiles } from '../log/typed-command.ts';
-import { judgeOnce } from '../log/whole-text.ts';
+import { memoizeByLog } from '../log/whole-text.ts';
 import { getMemberList } from '../queries.ts';
 import type { Diagnosis, Finding } from '../types.ts';
 import { findClientFiles } from './client-files.ts';
@@ -29,7 +29,7 @@ const KUBERNETES = /\b(?:kube\w*|kubernetes|GitVersion)\b.{0,80}?\bv?1\.(?<minor
 const LAST_WITH_DOCKER = 23;
 
 /** Until Kubernetes 1.23 the kubelet could run containers with Docker itself. Its hosts often have no crictl. */
-const runsWithDocker = judgeOnce(
+const runsWithDocker = memoizeByLog(
   (lines) =>
     lines.some(({ raw }) => DOCKER.test(raw)) &&
     !lines.some(({ raw }) => CRICTL.test(raw) || Number(KUBERNETES.exec(raw)?.groups?.minor ?? 0) > LAST_WITH_DOCKER),
@@ -41,7 +41,7 @@ const toDocker = (command: string): string =>
     .replace(/\bcrictl ps( -a)? --name (\w+)/g, 'docker ps$1 --filter name=k8s_$2_')
     .replace(/\bcrictl\b/g, 'docker');
 
-const runsWithPodman = judgeOnce(
+const runsWithPodman = memoizeByLog(
   (lines) => lines.some(({ raw }) => /\bpodman\b/.test(raw)) && !lines.some(({ raw }) => DOCKER.test(raw)),
 );
 
@@ -175,7 +175,7 @@ function fillCommand(command: string, { evidence, member, files, said }: Known):
 }
 
 /** The data directory, if all lines that name one agree. */
-const findLoggedDataDir = judgeOnce((lines) => {
+const findLoggedDataDir = memoizeByLog((lines) => {
   const named = lines.flatMap(
     ({ raw }) =>
       /"data-dir":"(\/[^"]+)"|data dir = (\/\S+)|(\/[\w./-]+)\/member\/(?:snap|wal)\b/.exec(raw)?.slice(1) ?? [],
@@ -276,7 +276,7 @@ function inItsContainer(command: string, { manager, lines }: Evidence): string {
   return kind === 'static-pod' ? `sudo crictl exec $(sudo crictl ps --name etcd -q) ${command}` : command;
 }
 
-const hasOwnTool = judgeOnce((lines) =>
+const hasOwnTool = memoizeByLog((lines) =>
   lines.some(({ raw }) => /(?:^|[$#] ?|\bsudo |\bETCDCTL_API=\d )(?:\S*\/)?etcdctl /.test(raw)),
 );
 

@@ -1,7 +1,7 @@
 /** Detects platforms that need their own remedies. */
 
 import type { Evidence } from '../evidence.ts';
-import { judgeOnce } from '../log/whole-text.ts';
+import { memoizeByLog } from '../log/whole-text.ts';
 
 /** minikube is a test cluster, openshift assigns its own users to pods, and localhost stands for a host that cannot resolve that name. */
 export type Platform = 'microk8s' | 'minikube' | 'openshift' | 'kubespray' | 'localhost';
@@ -13,7 +13,7 @@ const MARKERS: readonly (readonly [Exclude<Platform, 'localhost'>, RegExp])[] = 
   ['openshift', /\bopenshift\b|(?:^|[$#>] ?)oc (?:get|describe|logs|adm|apply)\b|\bOCP ?4|\brestricted-v2\b/i],
 ];
 
-const detectPlatforms = judgeOnce((lines): Platform[] =>
+const detectPlatforms = memoizeByLog((lines): Platform[] =>
   MARKERS.filter(([, marker]) => lines.some(({ raw }) => marker.test(raw))).map(([name]) => name),
 );
 

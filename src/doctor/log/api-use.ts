@@ -1,6 +1,6 @@
 /** Which API of etcd the commands, requests and clients of a pasted text use, and for which keys. */
 import type { LogLine } from '../evidence.ts';
-import { judgeOnce } from './whole-text.ts';
+import { memoizeByLog } from './whole-text.ts';
 
 export type ApiVersion = 2 | 3;
 
@@ -49,7 +49,7 @@ const getGivenVersion = (raw: string): ApiVersion | undefined => {
 };
 
 /** From the commands: a shell has one etcdctl, which uses one API version unless overridden. */
-const getUsualVersion = judgeOnce((lines): ApiVersion | undefined => {
+const getUsualVersion = memoizeByLog((lines): ApiVersion | undefined => {
   for (const { raw } of lines) {
     const { command = '' } = ETCDCTL.exec(raw)?.groups ?? {};
     if (/\bexport ETCDCTL_API=/.test(raw)) return getGivenVersion(raw);
@@ -73,7 +73,7 @@ function readCommand(line: LogLine, lines: readonly LogLine[]): ApiUse | undefin
 const MAX_USES = 200;
 
 /** In the order of the text. */
-export const listApiUses = judgeOnce((lines) =>
+export const listApiUses = memoizeByLog((lines) =>
   lines.flatMap((line) => readRequest(line) ?? readCommand(line, lines) ?? []).slice(0, MAX_USES),
 );
 
@@ -131,7 +131,7 @@ export interface SeparateStores {
 }
 
 /** A key that was written through one API and is missed through the other. */
-export const findSeparateStores = judgeOnce((lines): SeparateStores | undefined => {
+export const findSeparateStores = memoizeByLog((lines): SeparateStores | undefined => {
   const uses = listApiUses(lines);
   const missed = lines.flatMap((line) => readMiss(line, lines) ?? []).slice(0, MAX_USES);
   // Without an error, the user's own words may say that something is missing.

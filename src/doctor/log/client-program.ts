@@ -1,6 +1,6 @@
 /** Recognizes a client of etcd by the wording of its output. */
 import type { Evidence } from '../evidence.ts';
-import { judgeOnce } from './whole-text.ts';
+import { memoizeByLog } from './whole-text.ts';
 
 /** Ids are those of the table of clients. Tools come last, since users also run them to test another client. */
 const WORDINGS: readonly (readonly [id: string, name: string, RegExp])[] = [
@@ -26,7 +26,7 @@ const WORDINGS: readonly (readonly [id: string, name: string, RegExp])[] = [
 /** The first lines are enough: a client's output is short, and a long log is etcd's. */
 const MAX_LINES = 500;
 
-export const recognizeClient = judgeOnce((lines): Evidence['program'] => {
+export const recognizeClient = memoizeByLog((lines): Evidence['program'] => {
   const output = lines.slice(0, MAX_LINES).filter(({ program }) => program !== 'etcd');
   const found = WORDINGS.find(([, , wording]) => output.some(({ raw }) => wording.test(raw)));
   return found && { id: found[0], name: found[1] };

@@ -1,6 +1,6 @@
 /** Detects from a pasted text what starts etcd on the hosts that it is about. */
 import type { LogLine, Manager } from '../evidence.ts';
-import { judgeOnce } from './whole-text.ts';
+import { memoizeByLog } from './whole-text.ts';
 
 /**
  * Strongest first: a pod also has a container, and a container’s host also has systemd. A group holds the name of the service or
@@ -81,7 +81,7 @@ function findName(line: LogLine, lines: readonly LogLine[]): string | undefined 
   return last && HEADING.exec(last.raw)?.groups?.unit;
 }
 
-const startsEtcd = judgeOnce((lines) => lines.some(({ raw }) => STARTS_ETCD.test(raw)));
+const startsEtcd = memoizeByLog((lines) => lines.some(({ raw }) => STARTS_ETCD.test(raw)));
 
 /** Other services fail for reasons of their own, or because they do not reach etcd. */
 export function isOfOtherService(line: LogLine, lines: readonly LogLine[]): boolean {

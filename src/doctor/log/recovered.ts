@@ -8,7 +8,7 @@ import { groupBy } from '../../base/group.ts';
 import { anyOf } from '../any-of.ts';
 import type { LogLine } from '../evidence.ts';
 import { ORDERLY_END } from './manager.ts';
-import { judgeOnce } from './whole-text.ts';
+import { memoizeByLog } from './whole-text.ts';
 
 /** Transient errors. */
 const TRANSIENT = anyOf([
@@ -52,7 +52,7 @@ const MAX_LOSSES = 6;
 
 /** A few requests above 100 ms or late heartbeats are normal. */
 const MAX_SLOW = 5;
-const countSlow = judgeOnce((lines) =>
+const countSlow = memoizeByLog((lines) =>
   lines.filter(({ raw }) => SLOW.test(raw)).reduce((sum, { count }) => sum + count, 0),
 );
 /** etcd up to 3.4 has the time in brackets. */

@@ -1,6 +1,6 @@
 /** What the etcdctl commands in a pasted text were given, in the flags of both API versions or as variables. */
 import type { LogLine } from '../evidence.ts';
-import { judgeOnce } from './whole-text.ts';
+import { memoizeByLog } from './whole-text.ts';
 
 const COMMAND = /\betcdctl\b(?! *\(| failed)/;
 const CA = /--ca-?(?:cert|file)\b|ETCDCTL_CA/;
@@ -35,14 +35,14 @@ const GIVES_CA =
 const WGET = /^Connecting to \S{1,300}.{0,600}\.\.\. connected/;
 
 /** Whether etcdctl, curl or wget had a CA file; undefined if the text does not show how it was run. */
-export const hasCa = judgeOnce((lines): boolean | undefined => {
+export const hasCa = memoizeByLog((lines): boolean | undefined => {
   if (lines.some(({ raw, program }) => program !== 'etcd' && GIVES_CA.test(raw))) return true;
   if (lines.some(({ raw }) => GIVEN_BY_TOOL.test(raw))) return undefined;
   return lacksCa(lines) || lines.some(({ raw }) => CURL.test(raw) || WGET.test(raw)) ? false : undefined;
 });
 
 /** Whether the text shows a client that dials with TLS, and no certificate that it was given. */
-export const lacksCertificate = judgeOnce(
+export const lacksCertificate = memoizeByLog(
   (lines) =>
     lines.some(({ raw }) => DIALS_TLS.test(raw)) &&
     !lines.some(({ raw }) => CERTIFICATE.test(raw) || GIVEN_BY_TOOL.test(raw)),
@@ -51,7 +51,7 @@ export const lacksCertificate = judgeOnce(
 /** In an excerpt of a client's configuration. etcd's own setting has a dash. */
 const CERTIFICATE_SETTING = /^(?:cert|cert_file|certFile|tls_cert_file)\s*[:=]\s*\S/;
 
-export const hasCertificate = judgeOnce(
+export const hasCertificate = memoizeByLog(
   (lines) =>
     readClientFiles(lines) !== undefined ||
     lines.some(({ raw }) => GIVEN_BY_TOOL.test(raw) || CERTIFICATE_SETTING.test(raw)),
@@ -61,7 +61,7 @@ export const hasCertificate = judgeOnce(
  * Whether all commands name only remote endpoints and none answers, so that a local address must have been advertised
  * by etcd.
  */
-export const namesOthersOnly = judgeOnce((lines) => {
+export const namesOthersOnly = memoizeByLog((lines) => {
   const typed = lines.filter(({ raw }) => /\b(?:etcd|patroni)ctl /.test(raw));
   return (
     typed.length > 0 &&
@@ -70,7 +70,7 @@ export const namesOthersOnly = judgeOnce((lines) => {
   );
 });
 
-export const readTypedCommands = judgeOnce((lines) => {
+export const readTypedCommands = memoizeByLog((lines) => {
   const typed = listTyped(lines);
   const some = (pattern: RegExp, all: readonly LogLine[] = typed): boolean => all.some(({ raw }) => pattern.test(raw));
   return {

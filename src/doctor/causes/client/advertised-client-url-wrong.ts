@@ -3,7 +3,7 @@ import { endedEtcdIsRunning } from '../../checks/contradictions.ts';
 import { forEachMember, inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, MemberEvidence } from '../../evidence.ts';
-import { findHandedOut } from '../../log/handed-out.ts';
+import { findUnusableAdvertisedUrl } from '../../log/advertised-urls.ts';
 import { namesOthersOnly } from '../../log/typed-command.ts';
 import { ifText } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
@@ -184,7 +184,7 @@ const detectDialledElsewhere: Check = inPastedText(({ lines }) => {
 
 /** The client fetched the member list and was sent to an address that only etcd's host can reach. */
 const detectHandedOutAddress: Check = inPastedText(({ lines }) => {
-  const found = findHandedOut(lines);
+  const found = findUnusableAdvertisedUrl(lines);
   // A client on etcd's own host is not affected.
   const hasTrouble = lines.some(({ raw }) => TROUBLE.test(raw));
   if (found === undefined || !(found.hasFailed || hasTrouble)) return [];

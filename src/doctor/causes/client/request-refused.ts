@@ -1,7 +1,7 @@
 import { t } from '../../../base/language.ts';
 import { anyOf } from '../../any-of.ts';
 import type { LogLine } from '../../evidence.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import type { Cause } from '../types.ts';
 
 /** gRPC status codes that only a server returns. */
@@ -9,7 +9,7 @@ const CODES =
   'InvalidArgument|NotFound|AlreadyExists|PermissionDenied|FailedPrecondition|OutOfRange|Unauthenticated|DataLoss';
 const UPPER = CODES.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
 
-const isAboutEtcd = judgeOnce(
+const isAboutEtcd = memoizeByLog(
   (lines) =>
     lines.some(({ raw }) => /etcd/i.test(raw)) &&
     !lines.some(({ raw }) => /\b(?:kubelet|containerd|crio?|dockerd)\b/.test(raw)),

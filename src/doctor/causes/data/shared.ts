@@ -1,6 +1,6 @@
 import { t } from '../../../base/language.ts';
 import type { Evidence, LogLine, MemberEvidence } from '../../evidence.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import { findCommand } from '../../queries.ts';
 import type { Check } from '../types.ts';
 
@@ -58,7 +58,7 @@ export const IS_BEHIND =
 /** An upgrade from etcd 2, whose snapshots have no database. */
 const CAME_FROM_2 = /(?<![\d.])v?2\.[0-3](?:\.\d{1,2})?(?![\d.]).*\bv?3\.\d|etcd ?2\b.*\betcd ?3\b/i;
 
-export const findUpgradeFrom2 = judgeOnce((lines): LogLine | undefined =>
+export const findUpgradeFrom2 = memoizeByLog((lines): LogLine | undefined =>
   lines.find(({ raw }) => CAME_FROM_2.test(raw)),
 );
 

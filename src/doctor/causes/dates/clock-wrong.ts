@@ -6,14 +6,14 @@ import { inPastedText } from '../../checks/helpers.ts';
 import { findRefusedDials } from '../../checks/trust.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import { CLIENT, findMember, formatSide, formatTime } from '../../queries.ts';
 import type { Cause, Check, Remedy } from '../types.ts';
 import { DATE_ERROR, isAbsurdTime } from './shared.ts';
 
 /** A member compares its clock with that of each peer. */
 const DRIFT = /found high clock drift|the clock difference against peer \S+ is too high|clock (?:skew|drift)/i;
-const hasErrors = judgeOnce((lines) => lines.some(({ error }) => error !== ''));
+const hasErrors = memoizeByLog((lines) => lines.some(({ error }) => error !== ''));
 
 /** More than the error of any HTTP date: such a clock is wrong even if all certificates are still valid. */
 const ABSURD_MS = 300_000;

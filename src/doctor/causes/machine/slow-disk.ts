@@ -2,11 +2,11 @@ import { t } from '../../../base/language.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { Evidence, LogLine } from '../../evidence.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import type { Cause, Check, Observation, Remedy } from '../types.ts';
 import { findLogged, PAUSE, STALLS } from './shared.ts';
 
-const listLeaders = judgeOnce(
+const listLeaders = memoizeByLog(
   (lines) => new Set(lines.filter(({ message }) => /became leader at term/.test(message)).map(({ host }) => host)),
 );
 

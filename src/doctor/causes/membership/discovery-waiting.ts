@@ -1,7 +1,7 @@
 import { formatCount } from '../../../base/format.ts';
 import { t } from '../../../base/language.ts';
 import type { LogLine } from '../../evidence.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
 import { type Cause, type Check, DOWN } from '../types.ts';
 
@@ -17,7 +17,7 @@ const IS_SILENT = /deadline exceeded|timed? ?out|connection refused|cluster is u
 /** etcd's own service, or any other one. */
 const SERVICE_URL = /https?:\/\/[^\s"'(),;]*?\/[0-9a-f]{16,64}\b/;
 
-const findDiscoveryUrl = judgeOnce((lines) => {
+const findDiscoveryUrl = memoizeByLog((lines) => {
   const named = lines.filter(({ raw }) => /discovery/i.test(raw));
   return named.flatMap(({ raw }) => SERVICE_URL.exec(raw)?.[0] ?? [])[0];
 });

@@ -1,11 +1,11 @@
 import { t } from '../../../base/language.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { checkMembers } from '../../checks/membership.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import { SETTING_REMEDIES } from '../remedies.ts';
 import { type Cause, DOWN } from '../types.ts';
 
-const lacksRecords = judgeOnce((lines) => lines.some(({ raw }) => /error querying DNS SRV/.test(raw)));
+const lacksRecords = memoizeByLog((lines) => lines.some(({ raw }) => /error querying DNS SRV/.test(raw)));
 
 export const initialClusterMismatch: Cause = {
   id: 'initial-cluster-mismatch',

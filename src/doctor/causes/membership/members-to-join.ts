@@ -1,10 +1,10 @@
 import { t } from '../../../base/language.ts';
 import { readInitialCluster } from '../../log/pasted-settings.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import { type Cause, DOWN } from '../types.ts';
 
 /** "etcdctl member add" prints lists that grow by one. Returns the members that the longer ones add, in that order. */
-const listNewcomers = judgeOnce((lines) => {
+const listNewcomers = memoizeByLog((lines) => {
   const lists = lines.map(readInitialCluster).filter((each) => each.length > 0);
   const sorted = lists.toSorted((a, b) => a.length - b.length);
   const grows = sorted.every((list, index) => {

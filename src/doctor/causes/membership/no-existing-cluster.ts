@@ -3,14 +3,14 @@ import { t } from '../../../base/language.ts';
 import { etcdIsRunning } from '../../checks/contradictions.ts';
 import { formatNames, isJoining, isNew } from '../../checks/membership.ts';
 import type { Evidence } from '../../evidence.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import { type Cause, DOWN, type Observation } from '../types.ts';
 
 const NO_CLUSTER =
   /could not retrieve cluster information from the given (?:URLs|urls)|failed to get cluster from remote peers|cannot fetch cluster info from peer urls|failed to get raft cluster member\(s\) from the given (?:URLs|urls)/;
 
 /** The other members are running, but their TLS handshakes failed: that is the cause then. */
-const listRefusedHosts = judgeOnce(
+const listRefusedHosts = memoizeByLog(
   (lines) =>
     new Set(
       lines

@@ -1,7 +1,7 @@
 import { t } from '../../../base/language.ts';
 import type { Evidence } from '../../evidence.ts';
 import { detectManager } from '../../log/manager.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import { listSentences } from '../../queries.ts';
 
 export const ASK_OTHERS = t`First find out whether the other members run as a cluster: ask one of them for its member list.`;
@@ -10,7 +10,7 @@ export const RESTART_DISCOVERY = t`Only if no cluster has come up yet: make a ne
 export const ASK_PEER = 'etcdctl --endpoints=PEER:2379 member list';
 
 /** Whether the command came from a container's start script rather than from the user. */
-export const isOfStartScript = judgeOnce(
+export const isOfStartScript = memoizeByLog(
   (lines) =>
     ['pod', 'container'].includes(detectManager(lines)?.kind ?? '') &&
     !lines.some(({ raw }) => /\betcdctl .*\bmember (?:remove|update|promote)\b/.test(raw)),

@@ -5,7 +5,7 @@ import { checkDials } from '../../checks/dials.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import { listFacts } from '../../printed/later.ts';
 import { findCommand, isLoopback, isReachableAt, isWildcardAddress } from '../../queries.ts';
 import type { Cause, Check, Pattern, Remedy } from '../types.ts';
@@ -21,7 +21,7 @@ const METRICS_PORT: Pattern = {
 };
 
 /** For each port in etcd's log, ss or netstat: whether it is open on loopback only. */
-const listListeningPorts = judgeOnce((lines) => {
+const listListeningPorts = memoizeByLog((lines) => {
   const ports = new Map<string, boolean>();
   for (const { raw } of lines) {
     if (!/listen/i.test(raw)) continue;

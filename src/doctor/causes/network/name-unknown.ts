@@ -7,7 +7,7 @@ import type { Evidence, LogLine } from '../../evidence.ts';
 import { recognizeClient } from '../../log/client-program.ts';
 import { detectManager } from '../../log/manager.ts';
 import { namesSystemError } from '../../log/system-errors.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import { findMember, formatSide, getPeerUrls, parseUrl, toHost } from '../../queries.ts';
 import type { Cause, Observation, Pattern } from '../types.ts';
 import { FAILED_LOOKUP, isMistyped } from './shared.ts';
@@ -21,7 +21,7 @@ const isCertificateCheck = ({ raw }: LogLine): boolean => /does not match any of
 /** A system error kept the host from sending the query. */
 const isOwnFault = (line: LogLine): boolean => isCertificateCheck(line) || namesSystemError(line.raw);
 
-const isAboutCoreDns = judgeOnce(
+const isAboutCoreDns = memoizeByLog(
   (lines) =>
     recognizeClient(lines)?.id === 'coredns' ||
     lines.some(({ raw }) => /\betcd\s+\S+\s*\{|plugin[ /]"?etcd|etcd plugin|path \/skydns/i.test(raw)),

@@ -4,7 +4,7 @@ import { checkDials } from '../../checks/dials.ts';
 import { inPastedText } from '../../checks/helpers.ts';
 import { quoteLine } from '../../engine/patterns.ts';
 import type { LogLine } from '../../evidence.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import { isEndedWatch } from '../client/shared.ts';
 import { LOST_HOST_REMEDIES } from '../remedies.ts';
 import type { Cause, Check, Pattern } from '../types.ts';
@@ -41,7 +41,7 @@ const GONE_ENDPOINT: Pattern = {
 };
 
 /** Hosts that answered a client's handshake. A client that gives up also times out the dials that it has just begun. */
-const listAnswering = judgeOnce((lines) => {
+const listAnswering = memoizeByLog((lines) => {
   const answered = lines.filter(({ side, raw }) => side === 'dialler' && /\b(?:tls|x509): |server preface/.test(raw));
   return new Set<string | undefined>(answered.flatMap(({ remote }) => remote ?? []));
 });

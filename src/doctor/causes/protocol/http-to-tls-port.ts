@@ -1,7 +1,7 @@
 import { t } from '../../../base/language.ts';
 import { checkDials } from '../../checks/dials.ts';
 import { readTypedCommands } from '../../log/typed-command.ts';
-import { ifText, judgeOnce } from '../../log/whole-text.ts';
+import { ifText, memoizeByLog } from '../../log/whole-text.ts';
 import type { Cause } from '../types.ts';
 import { isCutOffByPeer, isPeerLine, NOT_TLS } from './shared.ts';
 
@@ -11,7 +11,9 @@ const PLAIN_TO_TLS =
 
 /** An HTTP/2 client reports this for any HTTP/1 answer, which the peer port also gives over TLS. */
 const FRAMES = /frame too large|error reading server preface/;
-const dialsPeerPort = judgeOnce((lines) => lines.some(({ raw }) => /\bendpoints?\b.{0,40}https:\S*:2380\b/.test(raw)));
+const dialsPeerPort = memoizeByLog((lines) =>
+  lines.some(({ raw }) => /\bendpoints?\b.{0,40}https:\S*:2380\b/.test(raw)),
+);
 
 export const httpToTlsPort: Cause = {
   id: 'http-to-tls-port',

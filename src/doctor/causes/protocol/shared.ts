@@ -1,7 +1,7 @@
 import { t } from '../../../base/language.ts';
 import { forEachMember } from '../../checks/helpers.ts';
 import type { LogLine, MemberEvidence } from '../../evidence.ts';
-import { judgeOnce } from '../../log/whole-text.ts';
+import { memoizeByLog } from '../../log/whole-text.ts';
 import {
   getSettingUrls,
   getSettingValue,
@@ -19,7 +19,7 @@ export const isPeerLine = ({ port, message }: LogLine): boolean =>
   port === 'peer' || /\bpeer(?:URL)?\b|^prober |member [0-9a-f]{12,16} |cannot get the version|on stream/.test(message);
 
 /** A member that dials a TLS port in plain HTTP gets no answer. */
-export const isCutOffByPeer = judgeOnce((lines) =>
+export const isCutOffByPeer = memoizeByLog((lines) =>
   lines.some(
     ({ side, port, error }) => side === 'dialler' && port === 'peer' && /EOF$|reset by peer|malformed HTTP/.test(error),
   ),

@@ -1,5 +1,6 @@
 /** What all formats have in common: settings with their positions in the text, and changes at such positions. */
 
+import { memoizeWeakly } from '../../../base/memoize.ts';
 import { uniqueBy } from '../../../base/unique.ts';
 import type { Edit } from '../../types.ts';
 import type { ClientFileRole } from '../evidence.ts';
@@ -134,13 +135,7 @@ export function createSource(raw: string, options: ReadOptions): Source {
 }
 
 /** Several rows share a parser, which should run once. */
-export function parseOnce<T>(parse: (source: Source) => T): (source: Source) => T {
-  const results = new WeakMap<Source, T>();
-  return (source) => {
-    if (!results.has(source)) results.set(source, parse(source));
-    return results.get(source) as T;
-  };
-}
+export const parseOnce = <T>(parse: (source: Source) => T): ((source: Source) => T) => memoizeWeakly(parse);
 
 /** From 1; 0 for the environment. */
 export function getLine({ lineStarts }: Source, offset: number): number {

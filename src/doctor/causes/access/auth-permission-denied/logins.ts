@@ -6,7 +6,7 @@ import { inPastedText } from '../../../checks/helpers.ts';
 import { quoteLine } from '../../../engine/patterns.ts';
 import type { LogLine } from '../../../evidence.ts';
 import { detectManager } from '../../../log/manager.ts';
-import { ifText, judgeOnce } from '../../../log/whole-text.ts';
+import { ifText, memoizeByLog } from '../../../log/whole-text.ts';
 import type { Check, Pattern, Remedy } from '../../types.ts';
 import { OWN_LOGIN } from '../shared.ts';
 
@@ -22,7 +22,7 @@ const WITHOUT_LOGIN =
   /user name is empty|InvalidArgument error: '(?:None|Request failed)?'|INVALID_ARGUMENT: ?$|\bcode = InvalidArgument desc = ?"?$/i;
 
 /** Whether the release that the text names asks for a login; undefined if it names none. */
-const isSecured = judgeOnce((lines): boolean | undefined => {
+const isSecured = memoizeByLog((lines): boolean | undefined => {
   const versions = lines.flatMap(({ raw }) => VERSION.exec(raw)?.groups?.version ?? []);
   if (versions.length === 0) return undefined;
   return versions.some((version) => {

@@ -4,13 +4,13 @@
  */
 import type { LogLine } from '../evidence.ts';
 import { isLoopback, isWildcardAddress, parseUrl, type UrlParts } from '../queries.ts';
-import { judgeOnce } from './whole-text.ts';
+import { memoizeByLog } from './whole-text.ts';
 
 /** Whether the text shows that etcd serves clients at that address: a client from there may be its own JSON gateway. */
 export const isServedAt = (address: string, lines: readonly LogLine[]): boolean =>
   listServing(lines).some((text) => text.includes(` ${address}:`));
 
-const listServing = judgeOnce((lines) =>
+const listServing = memoizeByLog((lines) =>
   lines
     // etcdctl prints the second one, too, but without a level.
     .filter(
@@ -41,7 +41,7 @@ const isOnlyLocal = ({ host }: UrlParts): boolean =>
 const mentionsHost = (text: string, { host }: UrlParts): boolean =>
   text.includes(host) || (isLoopback(host) && /\b127\.0\.0\.1\b|\blocalhost\b|\[::1\]/.test(text));
 
-export interface HandedOut {
+export interface UnusableAdvertisedUrl {
   /** The client's configured address, which answered. */
   given: UrlParts;
   /** The address that etcd advertised. */
@@ -51,7 +51,7 @@ export interface HandedOut {
 }
 
 /** An advertised address that only etcd's host can use, or a name that the client cannot resolve. */
-export const findHandedOut = judgeOnce((lines): HandedOut | undefined => {
+export const findUnusableAdvertisedUrl = memoizeByLog((lines): UnusableAdvertisedUrl | undefined => {
   const lists = lines.filter(({ raw }) => LISTS.test(raw)).slice(0, MAX_LISTS);
   for (const line of lists) {
     const index = lines.indexOf(line);
