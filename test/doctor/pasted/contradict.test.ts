@@ -1,8 +1,8 @@
 /** What a host shows after a fault’s log takes the fault back, and only that. */
 import { expect, it } from 'vitest';
-import { explainText } from '../../src/doctor/explain-text.ts';
-import { readRows } from '../rows.ts';
-import { show } from './answer.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
+import { readRows } from '../../rows.ts';
+import { show } from '../answer.ts';
 
 const ROWS = readRows(new URL('contradict.txt', import.meta.url), 4).map(([id = '', fate, title, text = '']) => {
   const [log = '', printed = ''] = text.split(' ⇒ ');

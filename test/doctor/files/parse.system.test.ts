@@ -5,12 +5,12 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildFileEvidence } from '../../src/doctor/files/parse.ts';
-import { encryptKey, readPublicKey } from '../../src/pki/private-key.ts';
-import { findFreePorts } from '../../src/sandbox/ports.ts';
-import { makeAuthority } from '../health/cluster.ts';
-import { createWorkspace, openssl } from '../pki/openssl.ts';
-import { findEtcd } from '../setup/etcd.ts';
+import { buildFileEvidence } from '../../../src/doctor/files/parse.ts';
+import { encryptKey, readPublicKey } from '../../../src/pki/private-key.ts';
+import { findFreePorts } from '../../../src/sandbox/ports.ts';
+import { makeAuthority } from '../../health/cluster.ts';
+import { createWorkspace, openssl } from '../../pki/openssl.ts';
+import { findEtcd } from '../../setup/etcd.ts';
 
 const authority = await makeAuthority();
 const { certificatePem: leaf, keyPem: key } = await authority.issue({ role: 'peer', ipAddresses: ['127.0.0.1'] });

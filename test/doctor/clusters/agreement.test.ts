@@ -1,14 +1,14 @@
 /** The same cluster is given to health, plan and doctor: what is a fact for one must not be denied by another. */
 import { describe, expect, it } from 'vitest';
-import { CATALOGUE } from '../../src/doctor/catalogue.ts';
-import { diagnose } from '../../src/doctor/diagnose.ts';
-import type { MemberEvidence } from '../../src/doctor/evidence.ts';
-import { findListed } from '../../src/etcd/members.ts';
-import { evaluateHealth } from '../../src/health/evaluate.ts';
-import { planCluster } from '../../src/plan/plan.ts';
-import { factsOf, healthyWorld, stopMember } from '../plan/fixtures.ts';
-import { broken, down, redial, replaceCertificate } from './clusters/break.ts';
-import { DAY, MEMBERS, NOW } from './clusters/healthy.ts';
+import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
+import { diagnose } from '../../../src/doctor/diagnose.ts';
+import type { MemberEvidence } from '../../../src/doctor/evidence.ts';
+import { findListed } from '../../../src/etcd/members.ts';
+import { evaluateHealth } from '../../../src/health/evaluate.ts';
+import { planCluster } from '../../../src/plan/plan.ts';
+import { factsOf, healthyWorld, stopMember } from '../../plan/fixtures.ts';
+import { broken, down, redial, replaceCertificate } from './break.ts';
+import { DAY, MEMBERS, NOW } from './healthy.ts';
 
 interface State {
   /** Milliseconds that each host's clock differs from this computer's, in the members' order. */

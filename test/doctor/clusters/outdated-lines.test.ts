@@ -1,9 +1,9 @@
 /** Each limit after which a line is over, from both sides. Times are milliseconds before the inspection. */
 import { describe, expect, it } from 'vitest';
-import { dropOutdatedLines } from '../../src/doctor/engine/outdated-lines.ts';
-import type { Evidence, LogLine, MemberEvidence } from '../../src/doctor/evidence.ts';
-import { down } from './clusters/break.ts';
-import { healthy, NOW } from './clusters/healthy.ts';
+import { dropOutdatedLines } from '../../../src/doctor/engine/outdated-lines.ts';
+import type { Evidence, LogLine, MemberEvidence } from '../../../src/doctor/evidence.ts';
+import { down } from './break.ts';
+import { healthy, NOW } from './healthy.ts';
 
 type Alter = (pi1: MemberEvidence, evidence: Evidence) => void;
 type Row = [what: string, limit: number, line: Partial<LogLine>, alter?: Alter];

@@ -1,12 +1,12 @@
 /** Parts of the full report that no finding makes. */
 
 import { describe, expect, it } from 'vitest';
-import { CATALOGUE } from '../../src/doctor/catalogue.ts';
-import type { DialEvidence } from '../../src/doctor/evidence.ts';
-import { parsePaste } from '../../src/doctor/log/lines.ts';
-import { buildReportSections } from '../../src/doctor/report/render.ts';
-import type { ReportInput } from '../../src/doctor/report/sections.ts';
-import type { Diagnosis, Finding } from '../../src/doctor/types.ts';
+import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
+import type { DialEvidence } from '../../../src/doctor/evidence.ts';
+import { parsePaste } from '../../../src/doctor/log/lines.ts';
+import { buildReportSections } from '../../../src/doctor/report/render.ts';
+import type { ReportInput } from '../../../src/doctor/report/sections.ts';
+import type { Diagnosis, Finding } from '../../../src/doctor/types.ts';
 import { writeBriefly } from './brief.ts';
 
 const EVIDENCE: ReportInput['evidence'] = { source: 'profile', lines: [], dials: [], members: [] };

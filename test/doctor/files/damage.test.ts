@@ -1,6 +1,6 @@
 /** Files in which Go finds fewer blocks than a reader would, and what is wrong with them. */
 import { expect, it } from 'vitest';
-import { describeBlockDamage, describePemDamage, describeTextDamage } from '../../src/doctor/files/damage.ts';
+import { describeBlockDamage, describePemDamage, describeTextDamage } from '../../../src/doctor/files/damage.ts';
 
 const BODY = 'MIIBszCCAVmgAwIBAgIUcmVhbGx5IG5vIGNlcnRpZmljYXRlMAoGCCqGSM49';
 const BLOCK = `-----BEGIN CERTIFICATE-----\n${BODY}\n-----END CERTIFICATE-----\n`;

@@ -1,8 +1,8 @@
 /** Logs as users paste them: within other logs, quoted, truncated, compressed, with context. */
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { explainStream, explainText } from '../../src/doctor/explain-text.ts';
-import { parsePaste } from '../../src/doctor/log/lines.ts';
+import { explainStream, explainText } from '../../../src/doctor/explain-text.ts';
+import { parsePaste } from '../../../src/doctor/log/lines.ts';
 
 const findingsOf = (text: string): string[] => explainText(text).diagnosis.findings.map(({ id }) => id);
 const IN_USE = 'listen tcp 10.0.0.11:2380: bind: address already in use';

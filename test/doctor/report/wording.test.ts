@@ -1,7 +1,4 @@
-/**
- * Whole reports, compared as they are: so that nothing stands in them that a reader does not need. After a change of texts
- * `npx vitest run test/doctor/reports/whole.test.ts -u` writes them anew; read what it wrote.
- */
+/** Whole reports, so that they contain nothing that a reader does not need. After a change of texts, run this file with `-u`. */
 import { expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
 import { diagnose } from '../../../src/doctor/diagnose.ts';
@@ -10,8 +7,8 @@ import { buildReportSections } from '../../../src/doctor/report/render.ts';
 import { formatDiagnosis } from '../../../src/frontends/doctor-text.ts';
 import { Home } from '../../support/home.ts';
 import { rejected, report, zap } from '../answer.ts';
-import { writeBriefly } from '../brief.ts';
 import { type Break, broken, down, put, replaceCertificate } from '../clusters/break.ts';
+import { writeBriefly } from './brief.ts';
 
 const home = new Home();
 /** What `doctor --explain` prints. */

@@ -1,7 +1,7 @@
 /** A command that a report labels as read-only has to be harmless. */
 
 import { expect, it } from 'vitest';
-import { groupByEffect, looksOnly } from '../../src/doctor/report/read-only.ts';
+import { groupByEffect, looksOnly } from '../../../src/doctor/report/read-only.ts';
 
 it.each([
   'journalctl -u etcd -n 50 --no-pager',

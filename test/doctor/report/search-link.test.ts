@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { buildQuery, listSearchLinks } from '../../src/doctor/engine/search-link.ts';
-import type { LogLine } from '../../src/doctor/evidence.ts';
-import { explainText } from '../../src/doctor/explain-text.ts';
+import { buildQuery, listSearchLinks } from '../../../src/doctor/engine/search-link.ts';
+import type { LogLine } from '../../../src/doctor/evidence.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
 
 describe('words to search for', () => {
   it.each([

@@ -1,7 +1,7 @@
 /** Runs the catalogue's patterns and the log parser on lines designed to slow them down. */
 import { describe, expect, it } from 'vitest';
-import { CATALOGUE } from '../../src/doctor/catalogue.ts';
-import { explainText } from '../../src/doctor/explain-text.ts';
+import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
 
 const LENGTH = 100_000;
 const fill = (unit: string): string => unit.repeat(Math.ceil(LENGTH / unit.length)).slice(0, LENGTH);

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { withLanguage } from '../../src/base/language.ts';
-import { CATALOGUE } from '../../src/doctor/catalogue.ts';
-import type { DialEvidence, Evidence } from '../../src/doctor/evidence.ts';
-import { buildMatrices, countFailures, type Matrix } from '../../src/doctor/report/matrix.ts';
-import type { Finding } from '../../src/doctor/types.ts';
-import { OID } from '../../src/pki/oids.ts';
-import type { CertificateInfo } from '../../src/pki/types.ts';
-import { type Break, broken, redial, replaceCertificate } from './clusters/break.ts';
-import { equip, NOW } from './clusters/healthy.ts';
+import { withLanguage } from '../../../src/base/language.ts';
+import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
+import type { DialEvidence, Evidence } from '../../../src/doctor/evidence.ts';
+import { buildMatrices, countFailures, type Matrix } from '../../../src/doctor/report/matrix.ts';
+import type { Finding } from '../../../src/doctor/types.ts';
+import { OID } from '../../../src/pki/oids.ts';
+import type { CertificateInfo } from '../../../src/pki/types.ts';
+import { type Break, broken, redial, replaceCertificate } from '../clusters/break.ts';
+import { equip, NOW } from '../clusters/healthy.ts';
 
 const LEAF = { dnsNames: [], ipAddresses: ['10.0.0.1'] } as unknown as CertificateInfo;
 const dial = (from: string, to: string, more: Partial<DialEvidence> = {}): DialEvidence => ({

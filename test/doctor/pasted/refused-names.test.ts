@@ -1,7 +1,7 @@
 /** One fact has one answer in the words of every release, and from both ends of a connection. */
 
 import { describe, expect, it } from 'vitest';
-import { explainText } from '../../src/doctor/explain-text.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
 
 interface Certificate {
   ips: readonly string[];

@@ -1,9 +1,9 @@
 /** A pasted terminal session: its commands and what they printed are facts like those that hosts deliver. */
 import { describe, expect, it } from 'vitest';
-import { explainText } from '../../src/doctor/explain-text.ts';
-import { readPrinted } from '../../src/doctor/printed/read.ts';
-import { splitOutputs } from '../../src/doctor/printed/split.ts';
-import { answer, rejected } from './answer.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
+import { readPrinted } from '../../../src/doctor/printed/read.ts';
+import { splitOutputs } from '../../../src/doctor/printed/split.ts';
+import { answer, rejected } from '../answer.ts';
 
 const read = (text: string) => readPrinted(splitOutputs(text.split('\n')));
 

@@ -1,5 +1,5 @@
 /** A full report as rows, without what is the same for each fault with its cause. */
-import type { ReportSection } from '../../src/doctor/report/sections.ts';
+import type { ReportSection } from '../../../src/doctor/report/sections.ts';
 
 const COMMON = new Set(['why', 'or else', 'search']);
 const STEPS = new Set(['fix', 'inspect', 'change']);

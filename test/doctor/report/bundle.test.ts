@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { HostFacts } from '../../src/base/facts.ts';
-import { HIDDEN } from '../../src/base/secrets/hide.ts';
-import type { Evidence, MemberEvidence } from '../../src/doctor/evidence.ts';
-import { explainText } from '../../src/doctor/explain-text.ts';
-import { parsePaste } from '../../src/doctor/log/lines.ts';
-import { buildBundle, redact } from '../../src/doctor/report/bundle.ts';
+import type { HostFacts } from '../../../src/base/facts.ts';
+import { HIDDEN } from '../../../src/base/secrets/hide.ts';
+import type { Evidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
+import { parsePaste } from '../../../src/doctor/log/lines.ts';
+import { buildBundle, redact } from '../../../src/doctor/report/bundle.ts';
 
 const KEY = ['-----BEGIN EC PRIVATE KEY-----', 'MHcCAQEEIPLANTEDkeyPLANTED', '-----END EC PRIVATE KEY-----'].join('\n');
 /** Every secret holds this word. */

@@ -1,11 +1,11 @@
 /** What is kept of files that hold no certificate. file-evidence.system.test.ts compares with Go and OpenSSL. */
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { buildFileEvidence } from '../../src/doctor/files/parse.ts';
-import { parseCrl } from '../../src/pki/crl.ts';
-import { writeCrl } from '../../src/pki/crl-writer.ts';
-import { toPem } from '../../src/pki/pem.ts';
-import { makeCertificate, NOW } from '../pki/certificates.ts';
+import { buildFileEvidence } from '../../../src/doctor/files/parse.ts';
+import { parseCrl } from '../../../src/pki/crl.ts';
+import { writeCrl } from '../../../src/pki/crl-writer.ts';
+import { toPem } from '../../../src/pki/pem.ts';
+import { makeCertificate, NOW } from '../../pki/certificates.ts';
 
 const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
 const KEY = privateKey.export({ type: 'pkcs8', format: 'der' });

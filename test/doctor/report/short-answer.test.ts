@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { EMPTY_EVIDENCE } from '../../src/doctor/diagnose-symptom.ts';
-import { explainText } from '../../src/doctor/explain-text.ts';
-import { suggestNextSteps } from '../../src/doctor/report/next-step.ts';
-import type { ClientSummary, Finding } from '../../src/doctor/types.ts';
-import { printAnswer } from './short-answer.ts';
+import { EMPTY_EVIDENCE } from '../../../src/doctor/diagnose-symptom.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
+import { suggestNextSteps } from '../../../src/doctor/report/next-step.ts';
+import type { ClientSummary, Finding } from '../../../src/doctor/types.ts';
+import { printAnswer } from '../short-answer.ts';
 
 it.each([
   [

@@ -1,6 +1,6 @@
 /** A pasted configuration, with or without an error. */
 import { describe, expect, it } from 'vitest';
-import { explainText } from '../../src/doctor/explain-text.ts';
+import { explainText } from '../../../src/doctor/explain-text.ts';
 
 const explain = (...rows: string[]) => explainText(rows.join('\n')).diagnosis.findings;
 const patroni = (...settings: string[]) =>
