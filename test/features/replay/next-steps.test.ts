@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { listNextSteps } from '../../../src/features/replay/next-steps.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
-import { profileWith } from '../../handoff/profile.ts';
 import { run } from '../../setup/process.ts';
+import { profileWith } from '../handoff/render/profile.ts';
 
 const nextSteps = (more: Partial<ProfileFile> = {}, name = 'homelab') => listNextSteps(profileWith(more), name);
 const COPY = '  etcd-wizard profile export homelab --with-state  # a copy of the CA’s key';

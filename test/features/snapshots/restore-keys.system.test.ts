@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EndpointClient } from '../../../src/etcd-client/endpoint.ts';
 import type { TestCluster } from '../../health/cluster.ts';
-import { storedObject } from '../../keys/fixtures.ts';
 import { type EtcdVersion, findEtcd } from '../../setup/etcd.ts';
 import { Home } from '../../support/home.ts';
 import { runningCluster } from '../../support/running-cluster.ts';
+import { storedObject } from './keys/fixtures.ts';
 
 const versions: EtcdVersion[] = ['3.4', '3.5'];
 const binaries = new Map(

@@ -1,0 +1,34 @@
+/** What is no snapshot is refused before anything is read from it. */
+import { createHash } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { inspectSnapshotFile, readSnapshotFile } from '../../../../src/features/snapshots/file/read.ts';
+import { MemoryEtcd } from '../../../support/memory-etcd.ts';
+
+let folder: string;
+const whole = new MemoryEtcd().formatSnapshot();
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'snapshot-'));
+  writeFileSync(join(folder, 'whole.db'), whole);
+  writeFileSync(join(folder, 'cut-off.db'), whole.subarray(0, -40));
+  writeFileSync(join(folder, 'empty.db'), '');
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+it.each([
+  ['.', 'It is a folder.'],
+  ['cut-off.db', 'It is cut off, or no snapshot of etcd.'],
+  ['empty.db', 'It is cut off, or no snapshot of etcd.'],
+])('refuses %s', async (name, why) => {
+  await expect(readSnapshotFile(join(folder, name))).rejects.toMatchObject({ code: 'bad-input', why });
+});
+
+it('has the checksum of the whole file, if that at its end is right', async () => {
+  const checksum = createHash('sha256').update(whole).digest('hex');
+  expect(await inspectSnapshotFile(join(folder, 'whole.db'))).toMatchObject({ checksum });
+  writeFileSync(join(folder, 'damaged.db'), Buffer.concat([whole.subarray(0, -32), Buffer.alloc(32)]));
+  const why = 'It is damaged: its checksum is wrong.';
+  await expect(inspectSnapshotFile(join(folder, 'damaged.db'))).rejects.toMatchObject({ code: 'bad-input', why });
+});
