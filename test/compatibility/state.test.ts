@@ -25,7 +25,7 @@ const CHANGING = ['what', 'why', 'next', 'notes', 'daysLeft'];
 
 /**
  * Corrected since: with the labels `member` and `zone` etcd's own alert for a lost quorum went off when one member was down.
- * test/handoff has what is there instead.
+ * test/features/handoff/render has what is there instead.
  */
 const CORRECTED = /^\s*(?:member|zone|instance): /;
 

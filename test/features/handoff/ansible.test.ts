@@ -1,4 +1,4 @@
-/** `handoff ansible` of a cluster that stands. The texts of its files are in test/handoff/ansible/. */
+/** `handoff ansible` of a cluster that stands. The texts of its files are in test/features/handoff/render/ansible/. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

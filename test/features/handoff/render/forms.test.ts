@@ -23,7 +23,7 @@ const RENDER = {
 } as Record<HandoffKind, (input: HandoffInput) => Rendered>;
 
 const readExample = (name: string): Profile => {
-  const path = join(import.meta.dirname, '../../profiles', name);
+  const path = join(import.meta.dirname, '../../../../profiles', name);
   return readProfile(readFileSync(path, 'utf8'), path).profile;
 };
 const at = (address: string, ssh = {}) => ({ address, ssh });

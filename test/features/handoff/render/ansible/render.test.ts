@@ -17,7 +17,7 @@ const render = (changes: Record<string, unknown> = {}, cas = CAS) => {
 };
 
 describe('renderAnsible', () => {
-  // After a change: npx vitest run test/handoff/ansible -u
+  // After a change: npx vitest run test/features/handoff/render/ansible -u
   it('exports the files of the text file', async () => {
     const { files } = render();
     const texts = Object.entries(files).map(([path, text]) => `=== ${path}\n${text}`);
