@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { FactQuestions } from '../../src/base/facts.ts';
 import { parseClock, parseFactReport } from '../../src/hosts/facts-lines.ts';
 import { parseFacts } from '../../src/hosts/facts-parse.ts';
+import { type Records, record, reportOf } from './discovery/report.ts';
 
 const questions: FactQuestions = {
   files: ['/etc/a'],
@@ -297,4 +298,14 @@ describe('parseFacts for the kubelet', () => {
     ['kubelet\t', undefined],
     ['', undefined],
   ])('reads its path from %j', (line, expected) => expect(parse(line).kubelet).toEqual(expected));
+});
+
+const read = (...records: Records) => reportOf(...records).facts;
+
+it('an address counts as leased by a lease only', () => {
+  const { addresses } = read(
+    ...['2: eth0 inet 10.0.0.1/24', '3: eth1 inet 10.0.1.1/24'].map((line) => record('ip', [line])),
+    ...[record('lease', ['name', 'eth0']), record('other', ['name', 'eth1'])],
+  );
+  expect(addresses.map(({ dynamic }) => dynamic)).toEqual([true, false]);
 });

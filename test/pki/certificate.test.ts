@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { WizardError } from '../../src/base/errors.ts';
 import { createCa, openCa } from '../../src/pki/ca.ts';
 import { inspectCertificate, inspectCertificates } from '../../src/pki/certificate.ts';
 import { basicConstraints } from '../../src/pki/extension-builder.ts';
@@ -135,7 +136,7 @@ describe('inspectCertificate refuses', () => {
   });
 
   it('any damaged byte with a clear error, unless the certificate is still readable', () => {
-    let refused = 0;
+    const codes: unknown[] = [];
     for (let index = 0; index < der.length; index += 1) {
       for (const flip of [0x01, 0x80, 0xff]) {
         const damaged = Buffer.from(der);
@@ -143,12 +144,12 @@ describe('inspectCertificate refuses', () => {
         try {
           inspectCertificate(toPem('CERTIFICATE', damaged));
         } catch (error) {
-          expect(error, `byte ${index} ^ ${flip}`).toMatchObject({ name: 'WizardError', code: 'bad-input' });
-          refused += 1;
+          codes.push(error instanceof WizardError ? error.code : `byte ${index} ^ ${flip}: ${error}`);
         }
       }
     }
+    expect(new Set(codes)).toEqual(new Set(['bad-input']));
     // Names, keys and signatures may have any content; what is around them may not.
-    expect(refused).toBeGreaterThan(der.length);
+    expect(codes.length).toBeGreaterThan(der.length);
   });
 });

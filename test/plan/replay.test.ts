@@ -307,3 +307,22 @@ describe('restarts of a running cluster', () => {
     expect(idsOf(world)).toEqual(['files:pi2', 'restart:pi2']);
   });
 });
+
+it('a plan names the one file that a member has lost', () => {
+  const world = healthyWorld();
+  delete factsOf(world, 'pi1').files['/etc/systemd/system/etcd.service'];
+  expect(filesOn(world, 'pi1')?.why).toBe('/etc/systemd/system/etcd.service is not there yet.');
+});
+
+const PATH = '/etc/etcd/ssl/ca.pem';
+
+it.each([
+  ['blanks at its end', (text: string) => `${text}\n \n`, false],
+  ['a byte-order mark at its start', (text: string) => `\ufeff${text}`, true],
+])('a replay rewrites a CA file only if a change hides it from etcd: %s', (_, change, isWritten) => {
+  const world = healthyWorld();
+  const file = factsOf(world, 'pi2').files[PATH] ?? expect.fail();
+  file.content = change(file.content ?? '');
+  const hosts = planCluster(world.input).actions.flatMap((action) => ('host' in action ? [action.host] : []));
+  expect([...new Set(hosts)]).toEqual(isWritten ? ['pi2'] : []);
+});

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, it } from 'vitest';
 
-it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
+it.concurrent.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
   'ProfileStore leaves %s to the program, which receives it once',
   async (signal) => {
     const folder = mkdtempSync(join(tmpdir(), 'signals-'));

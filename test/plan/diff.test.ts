@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { formatPlan } from '../../src/plan/render.ts';
-import { DETAILS } from './details.ts';
+import { DETAILS } from './diff-cases.ts';
 
-// After a change of a file on hosts or its reason: npx vitest run test/plan/details.test.ts -u
+// After a change of a file on hosts or its reason: npx vitest run test/plan/diff.test.ts -u
 it('plans write the files of the text file, for its reasons', async () => {
   const known = new Set<string>();
   const texts = Object.entries(DETAILS).map(([title, [name, make]]) => {
@@ -15,5 +15,5 @@ it('plans write the files of the text file, for its reasons', async () => {
     for (const each of fresh) known.add(each);
     return [`=== ${title}`, ...fresh].join('\n\n');
   });
-  await expect(`${texts.join('\n\n')}\n`).toMatchFileSnapshot('details.txt');
+  await expect(`${texts.join('\n\n')}\n`).toMatchFileSnapshot('diff.txt');
 });

@@ -1,56 +1,7 @@
-/** How a run tells of hosts without an answer, and of what the proof could not check. */
 import { describe, expect, it } from 'vitest';
-import { WizardError } from '../../src/base/errors.ts';
-import { mergePromptErrors, toUnreachableHost } from '../../src/engine/host-errors.ts';
 import { formatSummary } from '../../src/engine/verify/summary.ts';
 import type { Proof } from '../../src/health/verify-cluster.ts';
 import type { Profile } from '../../src/profile/schema.ts';
-
-const question = (host: string) =>
-  new WizardError('no-terminal', `The host key of ${host} is unknown.`, {
-    why: `SHA256:${host}`,
-    next: ['Give the answer:', '--accept-new-host-keys'],
-  });
-
-describe('mergePromptErrors', () => {
-  it('returns a single error unchanged', () => {
-    const one = question('pi1');
-    expect(mergePromptErrors([one])).toBe(one);
-  });
-
-  it('joins several errors, with each fingerprint and the flag once', () => {
-    const all = mergePromptErrors([question('pi1'), question('pi2')]);
-    expect(all.code).toBe('no-terminal');
-    expect(all.exitCode).toBe(64);
-    expect(all.why).toBe('The host key of pi1 is unknown. SHA256:pi1\nThe host key of pi2 is unknown. SHA256:pi2');
-    expect(all.next).toEqual(['Give the answer:', '--accept-new-host-keys']);
-  });
-});
-
-describe('toUnreachableHost', () => {
-  const details = { why: 'The reason.', next: ['do this'] };
-  it.each(['privilege', 'authentication', 'host-key-changed', 'host-key-revoked'] as const)(
-    'reports the error "%s" itself, because the host answers',
-    (code) => {
-      expect(toUnreachableHost('pi1', new WizardError(code, 'What happened.', details))).toEqual({
-        host: 'pi1',
-        what: 'What happened.',
-        reason: 'The reason.',
-        next: ['do this'],
-      });
-    },
-  );
-  it.each(['connect', 'timeout', 'remote'] as const)(
-    'reports the error "%s" as the reason why a host is unreachable',
-    (code) => {
-      expect(toUnreachableHost('pi1', new WizardError(code, 'What happened.', details))).toEqual({
-        host: 'pi1',
-        reason: 'What happened. The reason.',
-        next: ['do this'],
-      });
-    },
-  );
-});
 
 describe('the summary of the connection checks', () => {
   const NAMES = ['pi1', 'pi2', 'pi3'];

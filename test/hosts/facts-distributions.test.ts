@@ -1,4 +1,4 @@
-/** All facts of two hosts, from what the script prints there. After a change: npx vitest run test/hosts/facts-whole.test.ts -u */
+/** All facts of two hosts, from what the script prints there. After a change: npx vitest run test/hosts/facts-distributions.test.ts -u */
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import type { FactQuestions } from '../../src/base/facts.ts';
