@@ -5,6 +5,7 @@ import type { Transport } from '../../src/hosts/transport.ts';
 import { readLastResult } from '../../src/plan/timer-result.ts';
 import { createTimerCheck } from '../../src/runner/check-timers.ts';
 import { profileOf } from '../etcd/fixtures.ts';
+import { fakeTransport } from '../support/fake-transport.ts';
 
 const JOB = {
   timer: SNAPSHOTS,
@@ -24,7 +25,7 @@ function check(
     const answer = answers[name];
     if (answer === undefined) return new Promise<Transport>(() => undefined);
     if (answer instanceof Error) throw answer;
-    return { exec: async () => ({ code: 0, stdout: Buffer.from(answer) }) } as unknown as Transport;
+    return fakeTransport(name, () => ({ stdout: answer }));
   };
   const readAll = createTimerCheck(profileOf(), { open }, JOB, limits);
   const read = () => readAll().then(({ failures, unknown }) => ({ failures, unknown }));

@@ -1,4 +1,5 @@
 /** The CAs of a running cluster: one or two, bundles, with and without keys. */
+
 import { createPrivateKey } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,6 +16,7 @@ import { inspectCertificate, inspectCertificates } from '../../../src/pki/certif
 import { readPublicKey } from '../../../src/pki/private-key.ts';
 import { createFolder } from '../../create-folder.ts';
 import { process, reportOf, unit } from '../../hosts/discovery/report.ts';
+import { fakeTransport } from '../../support/fake-transport.ts';
 
 const home = createFolder();
 const FOLDER = '/etc/etcd/ssl';
@@ -56,15 +58,7 @@ function member(texts: Record<string, string>): { running: RunningMember; hosts:
     const name = input.toString().trim().replace(`${FOLDER}/`, '');
     return { code: 0, stdout: Buffer.from(texts[name] ?? ''), stderr: Buffer.alloc(0), elapsedMs: 0 };
   };
-  const transport: Transport = {
-    host: 'a',
-    kind: 'ssh',
-    label: 'a',
-    privilege: 'root',
-    exec,
-    dial: () => Promise.reject(new Error('no dials here')),
-    close: async () => {},
-  };
+  const transport = fakeTransport('a', undefined, { label: 'a', privilege: 'root', exec });
   return { running: { ...readRunningMember(found, 'a'), files }, hosts: new Map([['a', transport]]) };
 }
 const find = ({ running, hosts }: ReturnType<typeof member>) => findCa([running], hosts, OPTIONS);
