@@ -47,7 +47,7 @@ const getRancherFiles = (name: 'k3s' | 'rke2'): ClientFiles => {
 /** A static pod of the control plane: kubeadm’s etcd is named after its node. */
 const isOfKubeadm = memoizeByLog((lines) =>
   lines.some(({ raw }) =>
-    /\bkubeadm\b|\/etc\/kubernetes\/(?:manifests|pki\/etcd)|\bkube-system\b.{0,80}\betcd-|\betcd-\S+.{0,80}\bkube-system\b|\bk8s_etcd_/.test(
+    /\bkubeadm\b|\/etc\/kubernetes\/(?:manifests|pki\/etcd)|\bkube-system\b.{0,80}\betcd-|\betcd-\S+(?:[^\S\n].{0,79})?\bkube-system\b|\bk8s_etcd_/.test(
       raw,
     ),
   ),
