@@ -4,17 +4,7 @@ import { parseLine } from '../../../src/doctor/log/read.ts';
 import type { EffectiveSetting } from '../../../src/etcd/effective-settings.ts';
 import type { Directive } from '../../../src/hosts/discovery/types.ts';
 import { type CertificateShape, caExtensions, makeCertificate, type TestCertificate } from '../../pki/certificates.ts';
-import {
-  type Break,
-  down,
-  failDials,
-  loseQuorum,
-  redial,
-  relist,
-  replaceCertificate,
-  set,
-  withFacts,
-} from './break.ts';
+import { type Break, down, loseQuorum, redial, relist, replaceCertificate, set, withFacts } from './break.ts';
 import { DAY, type Issue, NOW, type Shape } from './healthy.ts';
 
 export type ClusterCase = [verdict: string, title: string, change: Break, shape?: Omit<Shape, 'name'>];
@@ -116,10 +106,6 @@ export const answers =
     redial(evidence, { to: 'pi2', ...having }, more);
 export const fails = (more: Fields<DialEvidence>, having?: Partial<DialEvidence>): Break =>
   answers({ chain: [], answered: false, etcd: undefined, alert: undefined, plain: undefined, ...more }, having);
-export const isUnreachable =
-  (code: string): Break =>
-  ({ evidence }) =>
-    failDials(evidence, 'pi2', code);
 
 /** pi2 presents a certificate like this to clients, and these CAs after it. */
 export const serves =

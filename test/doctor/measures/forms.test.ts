@@ -10,7 +10,7 @@ import { FORMATS, type LogEvent, QUOTES, toZap, WRAPPINGS } from './forms.ts';
 import { createRandom } from './random.ts';
 import { createTally } from './tally.ts';
 
-/** ETCD_WIZARD_TEST_FORMS=all counts the answers to every story in every form. Otherwise each story is tried in one of them. */
+/** ETCD_WIZARD_TEST_FORMS=all counts the answers to every story in every form. Otherwise the first story of each cause is tried in one form. */
 const takesAll = process.env.ETCD_WIZARD_TEST_FORMS === 'all';
 const FORMS_EACH = 1;
 /** Only counted: not every line that a mail program has broken is put together again. */
@@ -53,12 +53,15 @@ const READY: LogEvent = {
   old: 'embed: ready to serve client requests',
 };
 
-const ROWS = readFileSync(new URL('../log-lines.txt', import.meta.url), 'utf8')
+const ALL_ROWS = readFileSync(new URL('../log-lines.txt', import.meta.url), 'utf8')
   .split('\n')
   .flatMap((row) => {
-    const [, by = '', text = ''] = /^[^#|]+ \| (.+?) \| (.+)$/.exec(row) ?? [];
-    return text === '' || text.includes(' ⏎ ') ? [] : [{ by, text }];
+    const [, cause = '', by = '', text = ''] = /^([^#|]+) \| (.+?) \| (.+)$/.exec(row) ?? [];
+    return text === '' || text.includes(' ⏎ ') ? [] : [{ cause, by, text }];
   });
+const ROWS = ALL_ROWS.filter(
+  (row) => takesAll || row === ALL_ROWS.find(({ cause, by }) => cause === row.cause && by === row.by),
+);
 
 interface Form {
   name: string;
