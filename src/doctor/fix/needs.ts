@@ -1,5 +1,6 @@
 /** Shows a step only if its preconditions are known to hold, and otherwise how to check them. */
 
+import { isInitName } from '../../base/facts.ts';
 import { formatList } from '../../base/format.ts';
 import { t } from '../../base/language.ts';
 import { unique } from '../../base/unique.ts';
@@ -7,7 +8,7 @@ import { findListed, getQuorum } from '../../etcd/members.ts';
 import type { Need, RemedyStep, RuleMatch } from '../causes/types.ts';
 import { listSuspects } from '../checks/known-faults.ts';
 import { evaluateQuorum } from '../checks/quorum.ts';
-import type { Evidence, Manager } from '../evidence.ts';
+import type { Evidence } from '../evidence.ts';
 import { findMemberAt } from '../queries.ts';
 import { listPlatforms, type Platform } from './platform.ts';
 
@@ -105,9 +106,10 @@ function isAlone({ evidence }: NeedContext): boolean | undefined {
 
 function mayBeContainer({ evidence, blamed }: NeedContext): boolean {
   const members = evidence.members.filter(({ name }) => blamed.length === 0 || blamed.includes(name));
-  const isService = ({ kind }: Partial<Manager> = {}): boolean => kind === 'systemd' || kind === 'openrc';
-  if (evidence.source === 'lines' || members.length === 0) return !isService(evidence.manager);
-  return members.some(({ container, manager, process }) => container !== undefined || !(isService(manager) || process));
+  if (evidence.source === 'lines' || members.length === 0) return !isInitName(evidence.manager?.kind);
+  return members.some(
+    ({ container, manager, process }) => container !== undefined || !(isInitName(manager?.kind) || process),
+  );
 }
 
 const NEEDS: Readonly<Record<Need, NeedRule>> = {

@@ -27,12 +27,14 @@ const isAboutCoreDns = memoizeByLog(
     lines.some(({ raw }) => /\betcd\s+\S+\s*\{|plugin[ /]"?etcd|etcd plugin|path \/skydns/i.test(raw)),
 );
 
+const isInPod = (lines: readonly LogLine[]): boolean =>
+  ['pod', 'static-pod'].includes(detectManager(lines)?.kind ?? '');
+
 /** busybox, in the init containers that wait for etcd. */
 const UNKNOWN_SERVICE: Pattern = {
   match: /\b(?:nc|wget|ping|telnet|nslookup): (?:bad address|can't resolve) '(?<name>[\w.-]{1,253})(?::\d+)?'/,
   blames: 'nobody',
-  when: (_line, { groups }, lines) =>
-    /\.svc\b/.test(groups?.name ?? '') || ['pod', 'static-pod'].includes(detectManager(lines)?.kind ?? ''),
+  when: (_line, { groups }, lines) => /\.svc\b/.test(groups?.name ?? '') || isInPod(lines),
   title: t`The pod waits for {name}, and the DNS of the cluster does not know that name`,
   instructions: [
     t`Compare the name with the services that there are: SERVICE.NAMESPACE.svc. A chart makes it from the name of its release, so with another release name, or an etcd of your own, its setting for etcd’s host needs the service that exists.`,
@@ -125,7 +127,7 @@ export const nameUnknown: Cause = {
     {
       match: /lookup (?<name>[a-z][a-z\d-]{0,60}-\d+) on \S{1,60}: (?:no such host|server misbehaving)/,
       certainty: 'proved',
-      when: (_line, _match, lines) => ['pod', 'static-pod'].includes(detectManager(lines)?.kind ?? ''),
+      when: (_line, _match, lines) => isInPod(lines),
       instructions: t`The short name of a pod is known in that pod alone. Others reach it as {name}.SERVICE.NAMESPACE.svc, with the headless service of its stateful set: write that into the URLs that etcd advertises.`,
       commands: ['kubectl get service,statefulset'],
     },
