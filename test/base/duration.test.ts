@@ -40,3 +40,7 @@ describe('describeValidity', () => {
     expect(describeValidity(text, NOW)).toBe(description);
   });
 });
+
+it('a span of time has at most 40 characters', () => {
+  expect([37, 38].map((blanks) => parseDuration(`1${' '.repeat(blanks)}hr`, 1))).toEqual([3600, undefined]);
+});

@@ -122,6 +122,45 @@ describe('the records of a run', () => {
     expect(text).toContain('The disk is full.');
     expect(text).not.toContain('do mend:a');
   });
+
+  it.each<[string, () => unknown]>([
+    ['the first start', () => vi.spyOn(state, 'markBootstrapped').mockImplementation(fail)],
+    ['the end of its requests', () => vi.spyOn(state.requests, 'archive').mockImplementation(fail)],
+    ['the end of a restore', () => vi.spyOn(state, 'saveRestore').mockImplementation(fail)],
+    ['the end of operations', () => vi.spyOn(state.operations, 'end').mockImplementation(fail)],
+    ['the end of a phase', () => vi.spyOn(state, 'concludePhase').mockImplementation(fail)],
+  ])('fail it in the end if %s cannot be written', async (_, spoil) => {
+    spoil();
+    expect(await run([A])).toMatch(/do mend:a.*The disk is full\./s);
+  });
+
+  it.each<[string, Given]>([
+    ['its operation cannot begin', { adds: { begin: fail } }],
+    ['its operation cannot settle who takes part', { adds: { settle: fail } }],
+    ['the profile takes no decisions', { record: async ({ verified }) => (verified ? undefined : fail()) }],
+    ['the profile takes no result', { record: async ({ verified }) => verified && fail() }],
+    ['the CA cannot be closed', { authority: async () => ({ close: fail }) as never }],
+  ])('fail it if %s', async (_, given) => {
+    expect(await run([A], given)).toContain('The disk is full.');
+  });
+
+  it.each<[string, Operation['allowed'], string | undefined, boolean]>([
+    ['a replay', {}, undefined, false],
+    ['a change of members', { postpones: true }, undefined, true],
+    ['the first phase of a change of CAs', {}, 'trust', true],
+    ['its second phase', {}, 'certificates', false],
+  ])('keep how adopted members ran only if needed, after %s', async (_, allowed, phase, keepsAdopted) => {
+    vi.spyOn(state.cas, 'rotation').mockResolvedValue((phase && { phase, cas: {} }) as never);
+    const mark = vi.spyOn(state, 'markBootstrapped').mockImplementation(fail);
+    await run([NONE], { adds: { allowed } });
+    expect(mark.mock.calls).toEqual([[5000, { keepsAdopted, caPlace: undefined, isWhole: true }]]);
+  });
+
+  it.each([true, false])('have its warnings as accepted only if the user reads plans: %s', async (readsPlans) => {
+    const add = vi.spyOn(state.acceptedWarnings, 'add');
+    await run([A], { interaction: { readsPlans, acceptPlan: async () => true } as never });
+    expect(add).toHaveBeenCalledTimes(readsPlans ? 1 : 0);
+  });
 });
 
 describe('whatever comes of it, a run', () => {
@@ -185,5 +224,12 @@ describe('a run that changes the cluster', () => {
     const ca = { source: 'existing', existing: { certFile: '/ca/ca.pem', keyFile: '/ca/ca.key', intermediate } };
     expect(await run([A], { changes: { ca } })).toContain('outcome: healthy');
     expect(mark.mock.calls.map(([, options]) => options?.caPlace)).toEqual([caPlace]);
+  });
+
+  it('names the profile to its steps as a shell takes it', async () => {
+    const names: string[] = [];
+    const mend = async ({ profileArg }: { profileArg: string }) => void names.push(profileArg);
+    await run([A], { profileName: './my lab.yaml', adds: { steps: { mend } } });
+    expect(names).toEqual(["'./my lab.yaml'"]);
   });
 });

@@ -36,3 +36,31 @@ it('a bucket is scanned in the order of the file, whatever the order of its keys
   for await (const { id } of (await BoltFile.open(reading(bytes))).scan('key')) ids.push(id);
   expect(ids).toEqual([2, 3, 4]);
 });
+
+it('pages have at least 512 bytes', async () => {
+  const open = (pageBytes: number) => {
+    const bytes = writeDatabase({});
+    bytes.writeUInt32LE(pageBytes, 24);
+    return BoltFile.open(reading(bytes));
+  };
+  await expect(open(512)).resolves.toBeInstanceOf(BoltFile);
+  await expect(open(511)).rejects.toThrow('Its format is not known.');
+});
+
+it.each([0, 1, 5, 17, 100])(
+  'each value of a bucket of %i entries is found in the file without its page',
+  async (count) => {
+    // Every seventh value needs pages of its own, and one is longer than what is read at once.
+    const items = Array.from({ length: count }, (_, index) => ({
+      key: String(index).padStart(4, '0'),
+      value: Buffer.alloc(index === 30 ? 2 ** 21 : index % 7 === 0 ? 3 * PAGE : 10, `${index} `),
+    }));
+    const read = reading(writeDatabase({ key: items }));
+    const file = await BoltFile.open(read);
+    const found: string[] = [];
+    for await (const { id, entries } of file.scan('key'))
+      for (const entry of entries)
+        found.push(String(id === 0 ? entry.value : await read(file.locate(id, entry), entry.value.length)));
+    expect(found).toEqual(items.map(({ value }) => String(value)));
+  },
+);

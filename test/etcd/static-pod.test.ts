@@ -211,6 +211,13 @@ describe('a static pod’s manifest', () => {
     const text = manifest({ etcd: { extraArgs: { 'log-outputs': 'a: b # c' } } });
     expect(readStaticPod(text)?.variables.ETCD_LOG_OUTPUTS).toBe('a: b # c');
   });
+
+  it.each([
+    ['3.5.24', '--experimental-initial-corrupt-check=true'],
+    ['3.6.8', '--feature-gates=InitialCorruptCheck=true'],
+  ])('makes etcd %s check its data at the start', (version, flag) => {
+    expect(parse(manifest({ version })).spec.containers[0].command).toContain(flag);
+  });
 });
 
 describe('an etcd container', () => {

@@ -110,3 +110,15 @@ it('a user with a password is added by name, and completed after an interruption
   expect(stepsFor({})[0]?.request).toEqual({ 1: 'db' });
   expect(stepsFor({ db: ['etcd-wizard-:login'] }).map(({ request }) => request[2])).toEqual(['etcd-wizard', 'root']);
 });
+
+it('a role that the profile does not give is taken from a restricted user, but not from root', () => {
+  const more = (name: string) => ({ [name]: [...(PRESENT.users[name] ?? []), 'admin'] });
+  const present = { ...PRESENT, users: { ...PRESENT.users, ...more('root'), ...more('patroni') } };
+  expect(listUserSteps(WANTED, present, { isOn: true, removes: true })).toEqual([
+    {
+      method: 'UserRevokeRole',
+      request: { 1: 'patroni', 2: 'admin' },
+      command: 'etcdctl user revoke-role patroni admin',
+    },
+  ]);
+});

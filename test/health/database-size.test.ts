@@ -1,3 +1,5 @@
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import {
   addSize,
@@ -6,6 +8,8 @@ import {
   isWorthDefragmenting,
   type SizeRecord,
 } from '../../src/health/database-size.ts';
+import { createSizeRecorder } from '../../src/health/size-log.ts';
+import { createFolder } from '../create-folder.ts';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
@@ -77,4 +81,17 @@ it.each([
   ['keys alone near the quota', 2000, 1950, false],
 ])('decides whether a defragmentation pays with %s', (_, size, used, expected) =>
   expect(isWorthDefragmenting({ dbBytes: size * MB, dbInUseBytes: used * MB }, QUOTA)).toBe(expected),
+);
+
+const folder = createFolder();
+
+it.each([[{ bytes: 5 }], [{ at: 5 }], [null]])(
+  'a log of sizes with the damaged entry %j is replaced by a private one',
+  async (entry) => {
+    const path = join(folder, 'database-sizes.json');
+    writeFileSync(path, JSON.stringify([{ at: Date.now() - DAY, bytes: 1 }, entry]));
+    await createSizeRecorder(folder)(7);
+    expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual([{ at: expect.any(Number), bytes: 7 }]);
+    expect(statSync(path).mode & 0o777).toBe(0o600);
+  },
 );

@@ -92,6 +92,17 @@ describe('evaluateHealth: state and quorum', () => {
       { state: 'healthy', ...all },
     ],
     [
+      'a learner that still sees the former leader',
+      [alone('m1'), alone('m2'), up('m3', { isLearner: true, quorumRead: undefined })],
+      { state: 'no-quorum', quorum: '2 of 2 up, but no leader: 2 must agree on one', mayFail: 0 },
+      { known: [member('m1'), member('m2'), member('m3', true)] },
+    ],
+    [
+      'a learner whose voters are down',
+      [down('m1'), down('m2'), up('m3', { isLearner: true, quorumRead: undefined })],
+      { state: 'no-quorum', quorum: '0 of 2 up, quorum lost: 2 needed', mayFail: -2 },
+    ],
+    [
       'a learner that is down',
       [...three(up), down('m4')],
       { state: 'degraded', ...all },

@@ -69,3 +69,16 @@ it('asks for no stream after an interruption', async () => {
   await expect(client.snapshot({ idleMs: 5000, signal }).next()).rejects.toMatchObject({ cause: 'stopped' });
   expect(answers).toHaveLength(1);
 });
+
+it('does not repeat a request on a new connection without TLS', async () => {
+  const { client } = await start(drop, answer);
+  await expect(client.status()).rejects.toMatchObject({ kind: 'closed' });
+});
+
+it('ends the request under way when it is closed, and sends no later one', async () => {
+  const { client, server } = await start(answer, () => client.close(), answer);
+  await client.status();
+  await expect(client.status()).rejects.toMatchObject({ kind: 'closed' });
+  await expect(client.status()).rejects.toMatchObject({ kind: 'closed' });
+  expect(server.connections).toBe(1);
+});

@@ -30,6 +30,11 @@ describe('hasOtherPassword', () => {
     const logins = calls.filter(({ method }) => method === 'Auth/Authenticate').map(({ request }) => request);
     expect(logins).toEqual(name === 'app' ? [encode({ 1: 'app', 2: 'first' })] : []);
   });
+
+  it('takes no other failure for a wrong password', async () => {
+    const { client } = await startFakeEtcd({ ...REPLIES, authenticate: 'no leader' });
+    await expect(hasOtherPassword(client, 'app', 'first')).rejects.toThrow('no leader');
+  });
 });
 
 it.each<[string, Replies, object | undefined]>([

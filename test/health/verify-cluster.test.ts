@@ -197,3 +197,9 @@ it('reports an interruption while it writes, and leaves nothing', async () => {
   await expect(verify({ emit, signal: stop.signal })).rejects.toMatchObject({ code: 'interrupted' });
   expect(etcd.keys.size).toBe(0);
 });
+
+it('neither writes nor reads through a learner', async () => {
+  Object.assign(etcd.members[2] ?? {}, { isLearner: true });
+  const { results } = await verify();
+  expect(results.filter(({ to }) => to === 'pi3').map(({ what }) => what)).toEqual(['handshake']);
+});

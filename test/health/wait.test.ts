@@ -1,13 +1,29 @@
 /** Members that answer in memory: what is read from them, whom the program asks, and how it waits for them. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { askWithQuorum, type ClusterTarget, observeCluster, waitForQuorum } from '../../src/health/wait.ts';
+import { evaluateHealth } from '../../src/health/evaluate.ts';
+import {
+  askWithQuorum,
+  type ClusterTarget,
+  listWaitReasons,
+  observeCluster,
+  waitForQuorum,
+} from '../../src/health/wait.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import { type ChangingMember, serveChanging } from './changing-members.ts';
+import { down, now, up } from './samples.ts';
 
 describe('observeCluster', () => {
   it('takes the member list of one that serves before that of an isolated one', async () => {
     const { target } = await serveChanging([{ leader: 0, lists: ['gone'] }, { leader: 2 }, { leader: 2 }]);
     expect((await observeCluster(target))?.members).toHaveLength(3);
+  });
+
+  it('takes the last list of an isolated member if there is no other', async () => {
+    const { target } = await serveChanging([{ leader: 0, lists: ['m1', 'm2', 'm3'] }]);
+    const observed = await observeCluster(target);
+    expect(observed).toMatchObject({ serving: [] });
+    expect(observed?.members).toHaveLength(3);
+    expect(observed).not.toHaveProperty('leader');
   });
 });
 
@@ -25,6 +41,14 @@ it('asks the leader first, then other members with a quorum, and no isolated one
   };
   expect(await ask(false)).toEqual(['m3']);
   expect(await ask(true)).toEqual(['m3', 'm1']);
+});
+
+it('names the other members that have not joined as the reason of one that cannot read', () => {
+  const samples = [up('m1', { quorumRead: false }), down('m2')];
+  expect(listWaitReasons(evaluateHealth(samples, { now }))[0]).toEqual({
+    host: 'm1',
+    reason: 'waiting for the quorum: m2 has not joined yet',
+  });
 });
 
 describe('waitForQuorum', () => {

@@ -29,6 +29,15 @@ describe('a bundle is refused', () => {
       `s0/${longest}`,
     );
   });
+
+  it.each<[string, Partial<FileBundle>]>([
+    ['a line break', { remove: ['/etc/a\nb'] }],
+    ['an odd owner', { files: [file('/etc/a', { owner: 'a b' })] }],
+    ['an odd version', { versioned: [{ folder: '/v', version: '../x', mode: 0o700, files: [] }] }],
+    ['no checksum', { files: [file('/etc/a', { content: { sha256: 'x', copyOf: '/etc/b' } })] }],
+  ])('with %s', async (_, bundle) => {
+    await expect(buildBundleStream({ ...empty, ...bundle })).rejects.toMatchObject({ code: 'bad-input' });
+  });
 });
 
 it('a bundle has the sums of its entries and of copies, and private entries of root without a time', async () => {

@@ -50,3 +50,23 @@ it('a command is stopped by an interruption', async () => {
   expect(stop).toHaveBeenCalledOnce();
   expect((await failed).code).toBe('interrupted');
 });
+
+it('a command ends with the error of the receiver of its output, which gets no more', async () => {
+  const full = new Error('disk full');
+  const onData = vi.fn(() => {
+    throw full;
+  });
+  const { stop, stdout, failed } = await run({ onData });
+  for (const chunk of ['one', 'two']) stdout.emit('data', Buffer.from(chunk));
+  expect(await failed).toBe(full);
+  expect([onData.mock.calls, stop.mock.calls.length, vi.getTimerCount()]).toEqual([[[Buffer.from('one')]], 1, 0]);
+});
+
+it('a command ends with the error of its input', async () => {
+  const unreadable = new Error('unreadable');
+  async function* input() {
+    yield Buffer.from('first');
+    throw unreadable;
+  }
+  expect(await (await run({ input })).failed).toBe(unreadable);
+});

@@ -8,7 +8,7 @@ import ssh2 from 'ssh2';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { WizardError } from '../../src/base/errors.ts';
 import { type ConnectOptions, openTransport, openTransports } from '../../src/hosts/connect.ts';
-import type { Transport } from '../../src/hosts/transport.ts';
+import type { DialError, Transport } from '../../src/hosts/transport.ts';
 import { createFolder } from '../create-folder.ts';
 import { MemoryHost } from '../support/memory-host.ts';
 
@@ -198,5 +198,18 @@ own=\${11}; ${guest}`,
       `Tried: password: none was given. The host accepts: publickey, password. ssh itself says: ${said}`,
     );
     expect(events).toEqual(['pi1 connecting pat@127.0.0.1', 'asked for the ssh-password', 'pi1 failed']);
+  });
+
+  it('reports dials that fail', async () => {
+    fakeSsh(LOGS_IN, 'case $* in *silent*) exec sleep 60;; esac; exit 255');
+    const transport = await open();
+    const explain = ({ reason, message }: DialError) => `${reason}: ${message}`;
+    expect(await transport.dial('pi2', 1).catch(({ message }) => message)).toBe('pi2 port 1: open failed');
+    expect(await transport.dial('silent', 1, { timeoutMs: 1 }).catch(explain)).toBe(
+      'timeout: silent port 1 did not answer',
+    );
+    const controller = new AbortController();
+    setImmediate(() => controller.abort());
+    expect(await transport.dial('silent', 1, { signal: controller.signal }).catch(explain)).toBe('closed: interrupted');
   });
 });

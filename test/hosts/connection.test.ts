@@ -126,3 +126,10 @@ it('a new host key is recorded before the connection is handed over, and a known
     expect(readFileSync(knownHosts, 'utf8')).toBe(`pi1.lan ssh-ed25519 ${KEY.toString('base64')}\n`);
   }
 });
+
+it('an interruption does not wait for an open prompt', async () => {
+  const controller = new AbortController();
+  const type = () => new Promise<string>(() => controller.abort());
+  const { open } = prepare((client) => client.askMethod().then(client.askMethod), type, controller.signal);
+  expect(await open()).toMatchObject({ code: 'interrupted' });
+});

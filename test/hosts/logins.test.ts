@@ -131,6 +131,7 @@ const CASES: Readonly<Record<string, Case>> = {
   'a key': { identityFile: known.path },
   'a key under a passphrase': { identityFile: locked.path, typed: ['wrong', 'right'] },
   'a key that stays locked': { identityFile: locked.path, typed: ['a', 'b', 'c'] },
+  'a passphrase that nobody types': { identityFile: locked.path },
   'no such key': { identityFile: join(home, 'none') },
   'no key at all': { accepts: () => false },
   'a user who was not named': { user: undefined },

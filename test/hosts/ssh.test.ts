@@ -184,3 +184,17 @@ describe('sudo on two hosts', () => {
     expect(asked).toEqual([]);
   });
 });
+
+it('dials wait while eight are pending, unless they are interrupted', async () => {
+  const { transport, connection, calls } = open();
+  const controller = new AbortController();
+  for (let count = 0; count < 8; count++) void transport.dial('pi2', 1);
+  const interrupted = transport.dial('pi2', 2, { signal: controller.signal });
+  void transport.dial('pi2', 3, { timeoutMs: 70 });
+  controller.abort();
+  await expect(interrupted).rejects.toMatchObject({ reason: 'closed', message: 'interrupted' });
+  expect(calls.splice(0)).toEqual(Array(8).fill('dial pi2:1 for 5000'));
+  connection.dials[0]?.();
+  await settle();
+  expect(calls).toEqual(['dial pi2:3 for 70']);
+});

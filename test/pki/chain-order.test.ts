@@ -50,6 +50,11 @@ describe('orderChain', () => {
   ])('prefers a root %s', (_, others, next) => {
     expect(order(middle, ...others).chain[0]).toBe(next);
   });
+
+  it('takes no CA with only the name or only the key of the issuer', async () => {
+    const [namesake, renamed] = [await ca('root'), await ca('renamed', { sameKeyAs: root })];
+    expect(order(middle, namesake, renamed)).toMatchObject({ chain: [], missing: 'CN=root' });
+  });
 });
 
 describe('findLowestCa', async () => {

@@ -164,6 +164,17 @@ describe('kubeadm’s layout under systemd', () => {
     factsOf(fresh, 'pi1').files[CA] = rootFile(CA, ca);
     expect(plan(fresh).findings.map(({ id }) => id)).not.toContain('files-replaced');
   });
+
+  it('stops at files of another Kubernetes until --take-over names the host', () => {
+    const world = newWorld(KUBEADM);
+    const path = `${PKI}/apiserver-etcd-client.crt`;
+    factsOf(world, 'pi2').files[path] = rootFile(path, '{}');
+    const severe = () => plan(world).findings.filter(({ severity }) => severity !== 'note');
+    expect(severe()).toMatchObject([{ id: 'kubernetes-files', severity: 'stop', hosts: ['pi2'] }]);
+    expect(severe()[0]?.remedy.at(-1)).toBe('etcd-wizard replay homelab --take-over pi2');
+    world.input.takeOver = ['pi2'];
+    expect(severe()).toMatchObject([{ id: 'files-replaced', severity: 'warn', hosts: ['pi2'] }]);
+  });
 });
 
 /** etcd on every host, and what the plan says of kubeadm's minimum: on which hosts, in which words. */

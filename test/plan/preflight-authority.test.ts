@@ -60,6 +60,10 @@ it('a plan says which CA is not the expected one, and how to go on', () =>
   checkScenes(
     {
       'it has none, and one host has that for clients': [newWorld, stranger('pi2')],
+      'the CA for peers is damaged here': [
+        healthyWorld,
+        ({ input }) => Object.assign(input.state.ca.peer ?? {}, { certificatePem: 'x' }),
+      ],
       'one CA has expired': [healthyWorld, altered('peer', { notAfter: NOW - 1 })],
       'an external CA has expired, which its own examination reports': [
         ...external(EXISTING),
@@ -129,6 +133,7 @@ it('a plan says in which phase a change of the CA is, and what clients need', ()
         stranger('pi3', 'peer'),
         rotating('removal', { atOnce: true }, true),
       ],
+      'all at once, interrupted': [healthyWorld, rotating('removal', { atOnce: true })],
       'a certificate is gone while no CA can sign': [
         healthyWorld,
         rotating('trust', { signer: undefined }),

@@ -73,6 +73,19 @@ describe('a replay', () => {
     expect(again.actions.map(({ id }) => id)).toEqual(['start:pi2', 'start:pi3']);
   });
 
+  it('starts a lone member without mentioning others', () => {
+    const { actions } = planCluster(newWorld({ hosts: [{ name: 'pi1', address: '10.0.11.1' }] }).input);
+    expect(actions.at(-1)).toMatchObject({ id: 'start:pi1', title: 'start the member' });
+  });
+
+  it('restarts a member that is down, and no other', () => {
+    const world = healthyWorld();
+    stopMember(world, 'pi2');
+    const plan = planCluster(world.input);
+    expect(plan.state).toBe('running');
+    expect(plan.actions).toMatchObject([{ id: 'restart:pi2', kind: 'restart', wasRunning: false }]);
+  });
+
   it('starts a member announced by "member add" with the cluster state "existing"', () => {
     const world = healthyWorld();
     stopMember(world, 'pi2');

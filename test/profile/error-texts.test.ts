@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { asWizardError } from '../../src/base/errors.ts';
+import { quote } from '../../src/base/quote.ts';
 import { formatLine, formatValue, HIDDEN_VALUE } from '../../src/profile/format-value.ts';
 import { readProfile } from '../../src/profile/read.ts';
 import { ProfileStore } from '../../src/profile/store.ts';
@@ -78,4 +79,22 @@ describe('the store', () => {
     });
     expect(await store.text('other')).toBe(LAB);
   });
+
+  it('names both names of a profile in the file of another', async () => {
+    const path = store.path('other');
+    await expect(store.load('other')).rejects.toMatchObject({
+      message: `${path} holds a profile of another name.`,
+      why: expect.stringMatching(/^name is "lab"; the file’s name says "other"\. /),
+      next: [expect.any(String), `etcd-wizard profile import ${quote(path)}`],
+    });
+  });
+});
+
+it('refuses a file whose first byte is no text', () => {
+  expect(read('\0').why).toBe('Line 1, column 1 holds bytes that are not UTF-8 text. Save it as UTF-8.');
+});
+
+it('says why aliases cannot be resolved', () => {
+  const text = `a: &a [1]\nb: &b [${'*a,'.repeat(20)}]\nc: [${'*b,'.repeat(20)}]`;
+  expect(read(text).why).toMatch(/^Its aliases \(\*name\) cannot be resolved: Excessive alias count/);
 });

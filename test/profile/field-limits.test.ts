@@ -1,6 +1,6 @@
 /** Fields of a profile at the border of their rules. */
 import { expect, it } from 'vitest';
-import { line } from '../../src/profile/fields.ts';
+import { hostOrIp, line, program } from '../../src/profile/fields.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
 
 it.each([
@@ -42,4 +42,13 @@ it.each<[string, object, string[]]>([
 ])('checks a profile with %s', (_, more, fields) => {
   const parsed = parseProfile({ schemaVersion: 1, name: 'lab', hosts: [at('10.0.0.1')], ...more });
   expect(parsed.ok ? [] : parsed.problems.map(({ field }) => field)).toEqual(fields);
+});
+
+it('takes addresses for hosts, and only plain absolute paths for programs', () => {
+  expect(['fd00::1', 'a b'].map((text) => hostOrIp.safeParse(text).success)).toEqual([true, false]);
+  expect(['/opt/etcd', 'etcd', '/opt/../etcd'].map((path) => program.safeParse(path).success)).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });

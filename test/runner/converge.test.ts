@@ -12,8 +12,10 @@ import type { CommandIo } from '../../src/frontends/io.ts';
 import type { RunContext } from '../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../src/profile/schema.ts';
 import { openProfile } from '../../src/profile/store.ts';
+import { buildConnectOptions } from '../../src/runner/connect-options.ts';
 import { convergeOverSsh, loadSecretFiles } from '../../src/runner/converge.ts';
 import { controllerPaths } from '../../src/state/paths.ts';
+import { CAUTIOUS } from '../commands/app/fake-io.ts';
 import { ADDRESSES, FakeCluster, PORTS } from '../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('serving');
@@ -189,3 +191,11 @@ it.each([
     expect(named).toEqual([words]);
   },
 );
+
+it.each([
+  [{}, { sudoPassword: undefined, isPasswordPreset: false }],
+  [{ sudoPassword: 'for sudo' }, { sudoPassword: 'for sudo', isPasswordPreset: false }],
+  [{ sshPassword: '' }, { sudoPassword: undefined, isPasswordPreset: true }],
+])('connections know of the given passwords %j', (secrets, expected) => {
+  expect(buildConnectOptions({ ...io, secrets }, CAUTIOUS, new AbortController().signal)).toMatchObject(expected);
+});

@@ -1,5 +1,5 @@
 /** The files in a cluster's state folder: their names and modes, and what happens if one cannot be written. */
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { createCsr } from '../../src/pki/leaf.ts';
@@ -85,6 +85,13 @@ it.each<[string, number, () => Promise<unknown>]>([
   expect(calls).toHaveLength(step);
 });
 
+it('the first issued certificates are read back, and a proof is forgotten without the rest of the record', async () => {
+  await state.saveIssued(ISSUED);
+  await state.markBootstrapped(5, { caPlace: 'vault' });
+  await state.forgetProof();
+  expect(await state.read()).toEqual({ bootstrappedAt: 5, caPlace: 'vault', issued: ISSUED, ca: {}, clients: {} });
+});
+
 describe('a change of the CA', () => {
   const FORMER = 'former-ca/19700101T000000Z';
   const begin = async (phase: Rotation['phase']) => {
@@ -117,6 +124,16 @@ describe('a change of the CA', () => {
     expect(['ca-chain.pem', 'ca-key.pem', 'ca.pem'].map(read)).toEqual(['new above\n', 'new key', 'new']);
     expect(await state.cas.keyPath('client')).toBe(at('ca-key.pem'));
   });
+
+  it.each([
+    [`${FORMER}/ca.pem`, 1],
+    ['ca-chain.pem', 5],
+  ])('stays recorded if %s cannot be written at its end', async (name, step) => {
+    await begin('removal');
+    await fakeDisk(step);
+    await expect(state.concludePhase()).rejects.toMatchObject({ message: `Could not write ${at(name)}.` });
+    expect(await state.cas.rotation()).toEqual(rotate('removal'));
+  });
 });
 
 describe('a client', () => {
@@ -131,5 +148,13 @@ describe('a client', () => {
     mkdirSync(at('issued-clients.ndjson'), { recursive: true });
     await expect(state.clients.save({ spec: rootSpec, ...pair })).rejects.toMatchObject({ code: 'state' });
     expect(readdirSync(state.folder)).toEqual(['issued-clients.ndjson']);
+  });
+
+  it('keeps its password, and gets a new one for an empty file', async () => {
+    const made = await state.clients.readPassword('root');
+    expect(made).toMatch(/^[\w-]{32}$/);
+    expect([read('clients/root.password'), await state.clients.readPassword('root')]).toEqual([`${made}\n`, made]);
+    writeFileSync(state.clients.getPasswordPath('root'), '\n');
+    expect(await state.clients.readPassword('root')).toMatch(new RegExp(`^(?!${made})[\\w-]{32}$`));
   });
 });

@@ -80,6 +80,14 @@ describe('Logins', () => {
       ['GET auth/token/lookup-self by s.of-pi1: 200'],
     ]);
   });
+
+  it('shows no second prompt after an unanswered one', async () => {
+    const { logins, asked, first, second } = create(async () => undefined);
+    const results = await Promise.allSettled([logins.open(first), logins.open(second)]);
+    const reason = { code: 'no-terminal', message: 'Password for Vault is needed, and there is no terminal.' };
+    expect(results).toMatchObject([{ reason }, { reason }]);
+    expect(asked).toEqual([ID]);
+  });
 });
 
 describe('a source for two hosts', () => {
@@ -150,4 +158,30 @@ describe('a source for two hosts', () => {
     await expect((await open({}, {}, { mayBeSent: false })).inspect()).rejects.toMatchObject({ kind: 'not-confirmed' });
     expect(vault.seen).toEqual(['GET sys/health: 200']);
   });
+});
+
+it.each<[string, Settings, Record<string, string>, string[]]>([
+  ['one token', { auth: 'token' }, {}, ['The token: a,b,c']],
+  [
+    'a token of its own for one host',
+    { auth: 'token' },
+    { ETCD_WIZARD_VAULT_B_TOKEN: 'x', ETCD_WIZARD_VAULT_TOKEN: 'y' },
+    ['The token: a,c', 'The token of b: b'],
+  ],
+  [
+    'one user with two passwords',
+    { auth: 'userpass', username: 'etcd' },
+    { ETCD_WIZARD_VAULT_A_PASSWORD: 'x' },
+    ['etcd (userpass): a', 'etcd (userpass): b,c'],
+  ],
+  [
+    'one name in a mount for each host',
+    { auth: 'userpass', username: 'etcd', authMount: '{host}' },
+    {},
+    ['etcd (userpass): a', 'etcd (userpass): b', 'etcd (userpass): c'],
+  ],
+])('hosts share a login only if all of it is the same: %s', (_, settings, byVariable, expected) => {
+  expect(identify(settings, ['a', 'b', 'c'], byVariable).map(({ label, subjects }) => `${label}: ${subjects}`)).toEqual(
+    expected,
+  );
 });

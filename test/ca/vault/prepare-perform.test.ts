@@ -89,3 +89,17 @@ describe('etcd’s own CA', () => {
     await expect(create(replies)).rejects.toThrow(message);
   });
 });
+
+it.each<[string, Reply, string[]]>([
+  ['accepts', {}, ['secret-id', 'custom-secret-id', 'secret-id-accessor/destroy']],
+  ['refuses', DENIED, ['secret-id', 'custom-secret-id']],
+])('an old secret id is destroyed only after the new one is set: Vault %s it', async (_, reply, paths) => {
+  vault.reset({
+    [`${APPROLE}/secret-id`]: { data: { keys: ['old'] } },
+    [`${APPROLE}/custom-secret-id`]: reply,
+    [`${APPROLE}/secret-id-accessor/destroy`]: {},
+  });
+  const [{ status }] = await Promise.allSettled([performTask(vault.openSession(), task('renew', 'identity'), [], NOW)]);
+  expect(status).toBe(reply === DENIED ? 'rejected' : 'fulfilled');
+  expect(vault.requests.map(([request]) => request.split(`${APPROLE}/`)[1])).toEqual(paths);
+});

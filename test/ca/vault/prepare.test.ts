@@ -141,6 +141,20 @@ it('roles allow the names that etcd’s ports require', () => {
   expect(stepOf(named, 'role:pki/root', 'role').wanted.allowed_domains).toEqual(['root', allowed.client]);
 });
 
+it.each([
+  ['username', { username: '{host}-' }],
+  ['roleId', { auth: 'approle', username: undefined, roleId: '{host}-' }],
+])('a login name that Vault would refuse is reported with its field, %s', (field, vault) => {
+  expect(() => listLogins(profileOf(vault))).toThrow(
+    expect.objectContaining({
+      code: 'bad-input',
+      message: '"pi1-" is not a valid login name for Vault.',
+      why: 'Allowed are letters, digits, "_", "." and "-", with a letter or digit first and last.',
+      next: [`Correct ca.vault.${field}, or give pi1 another name.`],
+    }),
+  );
+});
+
 describe('logins to Vault', () => {
   const shared = { server: 'etcd', peer: 'etcd', client: 'etcd' };
   it.each([

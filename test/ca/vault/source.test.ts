@@ -53,3 +53,8 @@ it('nothing is signed if one of the logins fails', async () => {
   await expect(authority.issue([SERVER, leafSpec({ id: 'pi2/server', host: 'pi2' })])).rejects.toThrow(/etcd-pi2/);
   expect(vault.seen.filter((request) => request.includes('pki/'))).toEqual([]);
 });
+
+it('a host gets the secret of its variable without a prompt', async () => {
+  const { source, asked } = await open(USERPASS, { byVariable: { ETCD_WIZARD_VAULT_PI1_PASSWORD: 'Distel-3-Kiesel' } });
+  expect([await source.getHostLogin?.('pi1'), asked]).toEqual(['{"password":"Distel-3-Kiesel"}', []]);
+});

@@ -112,4 +112,18 @@ describe('the step that writes files', () => {
     const { end } = await send({ files: [{ ...conf, change: 'mode' }] }, {}, 1);
     expect(end).toMatchObject({ error: { what: 'pi1: modes and owners could not be corrected.' } });
   });
+
+  it.each([
+    [undefined, true],
+    [{}, false],
+  ])(
+    'with the embedded cluster %j works as root, keeps backups and enables the unit: %s',
+    async (embedded, expected) => {
+      const { sent, touched } = await send({ files: [conf], enable: true }, { embedded });
+      const { text = '', privileged } = sent[0] ?? {};
+      const has = ['/var/backups/etcd-wizard/homelab/STAMP', 'enable etcd.service'].map((each) => text.includes(each));
+      expect([privileged, ...has]).toEqual([expected, expected, expected]);
+      expect(touched).toEqual(['pi1']);
+    },
+  );
 });

@@ -1,11 +1,12 @@
 /** Changes of membership against a server that refuses them, as etcd does for a while or for good. */
-import { afterEach, describe, expect, it, vi } from 'vitest';
-import { changeMembership } from '../../../src/engine/apply/members.ts';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { changeMembership, updateMember } from '../../../src/engine/apply/members.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
 import { encodeMessage } from '../../../src/etcd/protobuf.ts';
 import type { RunEvent } from '../../../src/plan/events.ts';
 import type { ActionOf } from '../../../src/plan/types.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
+import { serveMembers } from '../../health/fake-members.ts';
 import { answerCall, etcdServer, type Running } from '../../health/servers.ts';
 
 const BEHIND = 'etcdserver: can only promote a learner member which is in sync with leader';
@@ -81,4 +82,26 @@ describe('a change of membership', () => {
     expect(error).toMatchObject({ code: 'quorum', why: expect.stringContaining('in sync') });
     expect(requests).toBe(2);
   });
+});
+
+it.each<[host: string, memberId: string | undefined, version: string, result: string]>([
+  ['renamed', '1', '3.5.30', 'MemberUpdate 1 https://new:2380'],
+  ['pi2', undefined, '3.5.31', 'MemberUpdate 2 https://new:2380'],
+  ['pi2', '2', '3.5.30', 'it has no vote yet, and this release of etcd would never give it one.'],
+  ['pi9', '9', '3.5.31', 'the cluster has no member pi9.'],
+])('another peer URL for %s with id %s in etcd %s: %s', async (host, memberId, version, result) => {
+  const { ports, changes, close } = await serveMembers(['pi1', 'pi2 learner'], version);
+  onTestFinished(close);
+  const context = {
+    profile: profileOf({ hosts: [{ name: 'pi1', address: '127.0.0.1', clientPort: ports.get('pi1') }] }),
+    touched: new Set(),
+    credentials: async () => ({ caPem: '' }),
+    plain: true,
+    plan: {},
+  } as unknown as ApplyContext;
+  const action = { kind: 'member-update', host, memberId, peerUrls: ['https://new:2380'], commands: [] };
+  const updating = updateMember(context, action as never);
+  const message = `The peer URL of ${host} could not be changed in the cluster.`;
+  if (result.startsWith('MemberUpdate')) expect(await updating.then(() => changes)).toEqual([result]);
+  else await expect(updating).rejects.toMatchObject({ code: 'quorum', message, why: result });
 });

@@ -146,6 +146,21 @@ describe('the start of one member', () => {
     const error = new WizardError(code, 'It ended.');
     expect(await failWith(error, ['odd'])).toBe(error);
   });
+
+  it.each(['start', 'restart'] as const)('is a %s of its service, which reads the trusted CAs', async (kind) => {
+    const { context } = await prepare([{}]);
+    const calls: unknown[] = [];
+    context.service.start = async (_, { restart }) => void calls.push({ restart });
+    context.state.saveUnreadTrust = async (...args) => void calls.push(args);
+    await startMember(context, { ...start('m1'), kind } as Start);
+    expect(calls).toEqual([{ restart: kind === 'restart' }, ['m1', false]]);
+  });
+
+  it('fails if this machine cannot record it', async () => {
+    const { context } = await prepare([{}]);
+    context.state.saveUnreadTrust = () => Promise.reject(new WizardError('state', 'The disk is full.'));
+    await expect(startMember(context, start('m1'))).rejects.toThrow('The disk is full.');
+  });
 });
 
 it('prepared members are all waited for, also after one has failed', async () => {

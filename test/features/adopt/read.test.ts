@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildProfile } from '../../../src/features/adopt/build-profile.ts';
 import { AdoptionError } from '../../../src/features/adopt/error.ts';
+import { listPkiFiles } from '../../../src/features/adopt/pki-files.ts';
 import { type FoundMember, type RunningMember, readRunningMember } from '../../../src/features/adopt/running-member.ts';
 import { parseProfile } from '../../../src/profile/parse.ts';
 import { process, type Records, record, reportOf, text, unit } from '../../hosts/discovery/report.ts';
@@ -349,5 +350,18 @@ describe('members that differ', () => {
       { name: 'b' },
       { name: 'c' },
     ]);
+  });
+});
+
+it('the private keys of a member and of its CA are read as secrets', () => {
+  const settings = {
+    'trusted-ca-file': 'ca.pem',
+    'peer-trusted-ca-file': '/a/peers.crt',
+    'cert-file': '/s',
+    'key-file': '/sk',
+  };
+  expect(listPkiFiles(settings)).toEqual({
+    files: ['/a/peers.crt', '/s'],
+    secrets: ['/a/peers-key.pem', '/a/peers.key', '/a/ca-key.pem', '/a/ca.key', '/sk'],
   });
 });

@@ -71,3 +71,8 @@ it('the plain menu saves a form, and replaces another one only after confirmatio
   );
   expect(await readFile(join(cluster.path, 'env.sh'), 'utf8')).toContain('etcd_wizard_own=');
 });
+
+it('asks for DNS records of the names that lead to all members', async () => {
+  await cluster.configure('certificates: { extraSans: [etcd.home] }', { pi1: 'dnsNames: [etcd1.home]' });
+  await handoff('dns --format routeros', 0, 'is valid for etcd.home, too');
+});

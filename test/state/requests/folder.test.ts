@@ -138,3 +138,19 @@ describe('README of the certificate requests', () => {
     expect(Math.max(...readme.split('\n').map((line) => line.length))).toBeLessThanOrEqual(120);
   });
 });
+
+it('a returned file is copied once, and beside another one of its name', async () => {
+  await state.requests.save([await createCsr(peer)], run('S1'));
+  const add = (text: string, path = '/tmp/signed.pem') => state.requests.add(path, Buffer.from(text));
+  expect([await add('one'), await add('one'), await add('other'), await add('a longer one')]).toEqual([
+    ...['signed.pem', 'signed.pem'],
+    ...['1-signed.pem', '2-signed.pem'],
+  ]);
+  expect(readFileSync(pathOf('signed.pem'), 'utf8')).toBe('one');
+  expect([await add('x', '/tmp/pi1-peer.csr'), await add('x', '/tmp/...')]).toEqual([
+    '1-pi1-peer.csr',
+    'certificate.pem',
+  ]);
+  await state.requests.remove('signed.pem');
+  expect(listFiles()).not.toContain('signed.pem');
+});

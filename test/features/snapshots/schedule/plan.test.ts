@@ -266,6 +266,7 @@ key=/etc/etcd/ssl/client-key.pem
       const { actions, findings } = plan(world);
       expect(findings[0]).toMatchObject({ id: 'copies-secret-missing', severity: 'warn' });
       expect(actions.map(({ kind }) => kind)).toEqual(['host-snapshots', 'host-snapshots', 'host-snapshots']);
+      expect(actions[0]?.title).not.toContain('copy it to');
       expect(listActions(world).map(readSettings).join('')).not.toContain('copy_to');
     });
   });
