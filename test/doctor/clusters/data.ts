@@ -9,8 +9,10 @@ import {
   crashedAsEtcd,
   crashesWithDataDir,
   directive,
+  has,
   hasPart,
   isEmpty,
+  stopped,
 } from './changes.ts';
 
 const ALIEN = hasPart('dataDir', { alien: { path: '/var/lib/etcd/member/snap/db', owner: 'root' } });
@@ -81,11 +83,23 @@ export const DATA: ClusterCase[] = [
   ],
   ['proved data-dir-locked', 'two members of one host with one data directory', all(crashedAsEtcd, sharesHost)],
   [
+    'proved member-down',
+    'one path on members whose hosts are unknown',
+    all(stopped, ({ pi2, pi3 }) => {
+      for (const member of [pi2, pi3]) delete member.host;
+    }),
+  ],
+  [
     'proved data-deleted',
     'the data directory of a running member is missing',
     ({ pi2 }) => void Object.assign(pi2.dataDir ?? {}, { exists: false, hasWal: false }),
   ],
   ['proved data-deleted', 'a running etcd whose log is gone', hasPart('dataDir', { hasWal: false })],
+  [
+    'no finding',
+    'a container whose log is not on the host',
+    all(hasPart('dataDir', { hasWal: false }), has({ container: { name: 'etcd' } })),
+  ],
   ['proved quota-exceeded', 'the alarm NOSPACE', ({ pi2 }) => void pi2.sample?.alarms.push('NOSPACE')],
   [
     'likely member-down, likely service-restarts',

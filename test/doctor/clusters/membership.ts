@@ -1,7 +1,7 @@
 /** Inspected clusters: the member list. */
 import type { Evidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
 import { type Break, down, getSettingValue, relist, set } from './break.ts';
-import { all, assign, type ClusterCase, onTwoMembers, WITHOUT_SSH } from './changes.ts';
+import { all, assign, type ClusterCase, hasPart, logs, onTwoMembers, WITHOUT_SSH } from './changes.ts';
 import { MEMBERS } from './healthy.ts';
 
 /** No member has been started yet, and pi3 is at fault. */
@@ -44,6 +44,118 @@ const forgetsOthers: Break = ({ pi2 }) => {
 const listOf = (...last: number[]): string =>
   MEMBERS.map((name, index) => `${name}=https://10.0.20.${last[index]}:2380`).join(',');
 const peer = (number: number): string => `https://10.0.20.1${number}:2380`;
+/** Stopped, and with an empty data directory. */
+const emptied =
+  (...names: ('pi1' | 'pi2' | 'pi3')[]): Break =>
+  (bench) => {
+    for (const name of names) {
+      down(bench.evidence, bench[name]);
+      assign(bench[name].dataDir, { hasWal: false });
+      delete bench[name].memberList;
+    }
+  };
+const setsPi3 =
+  (flag: string, value: string): Break =>
+  ({ pi3 }) =>
+    set(pi3, flag, value);
+const stopsPi3: Break = ({ evidence, pi3 }) => {
+  down(evidence, pi3);
+  delete pi3.memberList;
+};
+const removesPi3 = all(({ evidence }) => withoutPi3(evidence), stopsPi3);
+const onlyPi3HasData = all(emptied('pi1', 'pi2'), stopsPi3);
+const joins = all(emptied('pi3'), setsPi3('initial-cluster-state', 'existing'));
+const otherToken = setsPi3('initial-cluster-token', 'work');
+const unstarted =
+  (name: string): Break =>
+  ({ evidence }) =>
+    relist(evidence, name, { name: '', clientUrls: [] });
+const noneIsHealthy: Break = ({ evidence }) => {
+  for (const { sample } of evidence.members) assign(sample, { healthy: false });
+};
+const noneIsAsked: Break = ({ evidence }) => {
+  for (const member of evidence.members) delete member.sample;
+};
+
+/** A wrong verdict on these would have the user discard a member's data, or misjudge the quorum. */
+const CLOSE_CALLS: ClusterCase[] = [
+  [
+    'proved cluster-id-mismatch',
+    'a member that lists only itself has another cluster ID',
+    all(forgetsOthers, hasPart('sample', { clusterId: '48879' })),
+  ],
+  ['proved member-down', 'new members that start alike', emptied('pi1', 'pi2', 'pi3')],
+  [
+    'proved member-down',
+    'new members with their lists in different orders',
+    all(
+      emptied('pi1', 'pi2', 'pi3'),
+      setsPi3('initial-cluster', [3, 1, 2].map((each) => `pi${each}=${peer(each)}`).join(',')),
+    ),
+  ],
+  [
+    'proved member-down, proved no-existing-cluster',
+    'another token of a member that joins',
+    all(emptied('pi1', 'pi2'), joins, otherToken),
+  ],
+  ['no finding', 'another token after the first start', all(otherToken, logs('ready to serve', 'pi1'))],
+  [
+    'proved cluster-id-mismatch',
+    'another token beside a logged mismatch',
+    all(otherToken, logs('request cluster ID mismatch', 'pi1')),
+  ],
+  [
+    'proved member-down',
+    'the only data is on a member whose settings are unknown',
+    all(onlyPi3HasData, ({ pi3 }) => assign(pi3, { settings: [] })),
+  ],
+  [
+    'proved member-down',
+    'the only data is beside members without a list',
+    all(onlyPi3HasData, ({ pi1, pi2 }) => {
+      for (const member of [pi1, pi2]) set(member, 'initial-cluster', '');
+    }),
+  ],
+  ['proved already-bootstrapped', 'two members lost the data of the same cluster', emptied('pi1', 'pi2')],
+  ['proved member-down', 'a member that was added to a running cluster', joins],
+  [
+    'proved member-down',
+    'an added member that is listed by its URL alone',
+    all(joins, unstarted('pi3'), ({ pi3 }) => {
+      delete pi3.peerUrl;
+      delete pi3.sample;
+    }),
+  ],
+  ['proved member-down', 'an unlisted member without data', all(removesPi3, emptied('pi3'))],
+  [
+    'proved member-down',
+    'an unlisted member that began alone',
+    all(removesPi3, setsPi3('initial-cluster', `pi3=${peer(3)}`)),
+  ],
+  [
+    'proved member-down, proved cluster-id-mismatch',
+    'an unlisted member with another cluster ID',
+    all(removesPi3, ({ pi3 }) => assign(pi3.sample, { clusterId: '194' })),
+  ],
+  [
+    'no finding',
+    'an unhealthy member that lists only itself',
+    all(forgetsOthers, hasPart('sample', { healthy: false })),
+  ],
+  ['no finding', 'an unstarted member of a healthy cluster', unstarted('pi3')],
+  ['proved member-not-started', 'an unstarted member, and no healthy one', all(unstarted('pi3'), noneIsHealthy)],
+  [
+    'no finding',
+    'an unstarted learner, and no healthy member',
+    all(unstarted('pi3'), noneIsHealthy, ({ evidence }) => relist(evidence, '', { isLearner: true })),
+  ],
+  ['no finding', 'one of three is unstarted, and no member was asked', all(unstarted('pi3'), noneIsAsked)],
+  [
+    'proved member-not-started',
+    'two of three are unstarted, and no member was asked',
+    all(unstarted('pi3'), unstarted('pi2'), noneIsAsked),
+  ],
+];
 
 export const MEMBERSHIP: ClusterCase[] = [
   [
@@ -192,4 +304,5 @@ export const MEMBERSHIP: ClusterCase[] = [
       ({ evidence }) => relist(evidence, 'pi3', { peerUrls: ['?', peer(9)] }),
     ),
   ],
+  ...CLOSE_CALLS,
 ];

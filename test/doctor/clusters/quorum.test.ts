@@ -7,6 +7,7 @@ import type { Evidence, MemberEvidence } from '../../../src/doctor/evidence.ts';
 import { parseLine } from '../../../src/doctor/log/read.ts';
 import { buildReportSections } from '../../../src/doctor/report/render.ts';
 import { formatDiagnosis } from '../../../src/frontends/doctor-text.ts';
+import { answer } from '../answer.ts';
 import { addMembers, type Break, broken, down, failDials } from './break.ts';
 import { MEMBERS, NOW } from './healthy.ts';
 
@@ -109,5 +110,24 @@ describe('the doctor says that more than half of the members must run', () => {
     expect(text).toContain('More than half of the members must run');
     expect(text).toContain('find out which members work');
     expect(text).not.toContain('snapshot restore');
+  });
+});
+
+describe('a pasted member list beside a timeout', () => {
+  const started = (id: string, host: number) =>
+    `${id}, started, pi${host}, http://10.0.0.${host}:2380, http://10.0.0.${host}:2379`;
+  const startedInV2 = (id: string, host: number) => `${id}: name=pi${host} peerURLs=http://10.0.0.${host}:2380`;
+  const [FIRST, THIRD] = ['8e9e05c52164694d', '91bc3c398fb3c146'];
+  const WAITING = 'fd422379fda50e48, unstarted, , http://10.0.0.2:2380, ';
+  const WAITING_IN_V2 = 'fd422379fda50e48: name= peerURLs=http://10.0.0.2:2380';
+
+  it.each([
+    [true, 'one of two is started', [started(FIRST, 1), WAITING]],
+    [false, 'two of three are started', [started(FIRST, 1), started(THIRD, 3), WAITING]],
+    [true, 'one of two has a name in v2', [startedInV2(FIRST, 1), WAITING_IN_V2]],
+    [false, 'two of three have a name in v2', [startedInV2(FIRST, 1), startedInV2(THIRD, 3), WAITING_IN_V2]],
+  ])('shows that an added member cost the quorum: %s if %s', (isLost, _title, rows) => {
+    const text = ['$ etcdctl member list', ...rows, '$ etcdctl get a', 'Error: context deadline exceeded'].join('\n');
+    expect(answer(text).sure.includes('likely member-not-started')).toBe(isLost);
   });
 });
