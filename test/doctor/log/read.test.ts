@@ -37,6 +37,10 @@ describe('parseLine', () => {
     expect(JSON.stringify(line)).not.toMatch(/[\u0000-\u001f\u202e]/);
   });
 
+  it('decodes escapes, but not those of quotes and control characters', () => {
+    expect(parseLine('a\\u003db\\u0022c\\u001bd')?.raw).toBe('a=b\\u0022c\\u001bd');
+  });
+
   it('keeps only the start of an endless line', () => {
     expect(parseLine('x'.repeat(1_000_000))?.raw.length).toBeLessThan(10_000);
     expect(parseLine(`{"level":"warn","msg":"rejected connection","error":"${'E'.repeat(100_000)}`)?.side).toBe(

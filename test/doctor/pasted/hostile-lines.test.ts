@@ -1,7 +1,10 @@
 /** Runs the catalogue's patterns and the log parser on lines designed to slow them down. */
 import { describe, expect, it } from 'vitest';
 import { CATALOGUE } from '../../../src/doctor/catalogue.ts';
+import { readUserContext } from '../../../src/doctor/context/read.ts';
 import { explainText } from '../../../src/doctor/explain-text.ts';
+import { listApiUses } from '../../../src/doctor/log/api-use.ts';
+import { parseLine } from '../../../src/doctor/log/read.ts';
 
 const LENGTH = 100_000;
 const fill = (unit: string): string => unit.repeat(Math.ceil(LENGTH / unit.length)).slice(0, LENGTH);
@@ -59,6 +62,16 @@ describe('the doctor', () => {
   it.each(UNITS)('proves nothing from repeated %j', (unit) => {
     const { diagnosis } = explainText(fill(unit));
     expect(diagnosis.findings.filter(({ certainty }) => certainty === 'proved')).toEqual([]);
+  });
+
+  it('reads at most 200 sentences, and none that is endless', () => {
+    const read = (rows: string[]) => readUserContext(rows, Array(rows.length).fill(true));
+    expect(read(Array(201).fill('I upgraded etcd.'))).toHaveLength(200);
+    expect(read(['I upgraded etcd '.padEnd(1001, 'a')])).toEqual([]);
+  });
+
+  it('compares at most 200 commands of a script', () => {
+    expect(listApiUses(Array(201).fill(parseLine('etcdctl put /a 1')))).toHaveLength(200);
   });
 
   it('removes control characters from findings', () => {

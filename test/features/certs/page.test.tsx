@@ -214,9 +214,11 @@ describe('the certificate page', () => {
     expect(importCertificates.mock.calls.at(-1)).toEqual(['homelab', 'x.cer, y.cer']);
   });
 
-  test('declines the open prompt of a check when the app closes', async () => {
+  test('aborts a check and declines its open prompt when the app closes', async () => {
+    let signal: AbortSignal | undefined;
     let secret: Promise<string | undefined> | undefined;
     const listCertificates: AppServices['listCertificates'] = (_name, check) => {
+      signal = check?.signal;
       secret = check?.interaction.secret({ id: 'pi1', kind: 'ssh-password', prompt: 'Password', retry: false });
       return hang();
     };
@@ -224,6 +226,7 @@ describe('the certificate page', () => {
     await screen.shows('A password is needed');
     screen.close();
     expect(await secret).toBeUndefined();
+    expect(signal?.aborted).toBe(true);
   });
 
   test('shows the plan for a new CA before anything is replaced', async () => {
