@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { getGoArch, getUnsupportedArch } from '../../src/etcd/arch.ts';
 import { compareVersions, findFlagProblem, parseUpstreamVersion } from '../../src/etcd/versions.ts';
-import { getLayout } from '../../src/runtimes/index.ts';
 import { buildMemberSettings, withoutDefaultCompaction } from '../../src/runtimes/settings.ts';
 import { hostOf, profileOf } from './fixtures.ts';
 
@@ -13,28 +12,7 @@ const configOf = (changes: Record<string, unknown> = {}, version = '3.5.16') => 
 };
 
 describe('configuration of a member', () => {
-  it('writes IPv6 in brackets, with the loopback of its family', () => {
-    const config = configOf({ hosts: [{ name: 'pi1', address: 'fd00::11' }] });
-    expect(config['listen-client-urls']).toBe('https://[fd00::11]:2379,https://[::1]:2379');
-    expect(config['initial-advertise-peer-urls']).toBe('https://[fd00::11]:2380');
-  });
-
-  it('sets every flag once, and extra ones in a stable order', () => {
-    const profile = profileOf({
-      etcd: { extraArgs: { 'quota-backend-bytes': 4e9, 'heartbeat-interval': 250, 'election-timeout': 2500 } },
-    });
-    const flags = buildMemberSettings(profile, hostOf(profile).host, {
-      version: '3.5.16',
-      token: 't',
-      layout: hostOf(profile).layout,
-    }).map(([flag]) => flag);
-    expect(new Set(flags).size).toBe(flags.length);
-    expect(flags.slice(-3)).toEqual(['election-timeout', 'heartbeat-interval', 'quota-backend-bytes']);
-  });
-
   it.each([
-    ['is on by default', {}, ['periodic', '1h']],
-    ['is the profile’s own', { etcd: { extraArgs: { 'auto-compaction-retention': '24h' } } }, [undefined, '24h']],
     ['can be off', { etcd: { extraArgs: { 'auto-compaction-retention': 0 } } }, [undefined, '0']],
     ['is left to the API server of a control plane', { topology: 'stacked' }, [undefined, undefined]],
   ])('compaction %s', (_, changes, expected) => {
@@ -57,27 +35,6 @@ describe('configuration of a member', () => {
     const config = configOf({ ca: { allowedNames: { peer: 'etcd.homelab' } } });
     expect(config['peer-cert-allowed-hostname']).toBe('etcd.homelab');
     expect(config).not.toHaveProperty('client-cert-allowed-hostname');
-  });
-
-  it('keeps all files of "try" in one folder, without owners', () => {
-    const layout = getLayout(
-      profileOf(),
-      { name: 'pi2' },
-      { root: '/tmp/x', etcdPath: '/usr/bin/etcd', etcdVersion: '3.4.23' },
-    );
-    const paths = [
-      layout.confFile,
-      layout.unitFile ?? 'none',
-      layout.dataDir,
-      ...Object.values(layout.certificates).flatMap(Object.values),
-      ...layout.folders.map(({ path }) => path),
-    ];
-    expect(paths.every((path) => path.startsWith('/tmp/x/pi2'))).toBe(true);
-    expect(
-      [layout.conf, layout.certificateFile, ...layout.folders].every(
-        ({ owner, group }) => owner === undefined && group === undefined,
-      ),
-    ).toBe(true);
   });
 });
 

@@ -1,4 +1,4 @@
-/** Compares the resolved settings with a table and with real etcd versions. */
+/** Compares the resolved settings with real etcd versions, and has the cases that effective-settings.txt lacks. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,15 +10,13 @@ import { run, start as startProcess, waitFor } from '../setup/process.ts';
 
 interface Given {
   args?: string[];
-  environment?: Record<string, string> | [string, string, string][];
+  environment?: Record<string, string>;
   file?: string;
   version?: string;
 }
 const start = ({ args = [], environment = {}, file, version = '3.5.16' }: Given): LaunchInput => ({
   args: args.map((value) => ({ value, from: 'command line' })),
-  environment: Array.isArray(environment)
-    ? environment.map(([name, value, from]) => ({ name, value, from }))
-    : Object.entries(environment).map(([name, value]) => ({ name, value, from: 'environment' })),
+  environment: Object.entries(environment).map(([name, value]) => ({ name, value, from: 'environment' })),
   configFile: (path) => (file === undefined ? undefined : { path, text: file }),
   version,
 });
@@ -27,73 +25,11 @@ const of = (given: Given, flag: string) => inForce(given).settings.find((each) =
 
 describe('the effective setting', () => {
   it.each<[what: string, given: Given, flag: string, expected: object | undefined]>([
-    ['a flag', { args: ['--name=a'] }, 'name', { value: 'a', kind: 'flag', from: 'command line' }],
-    ['a flag with one dash', { args: ['-name', 'a'] }, 'name', { value: 'a', kind: 'flag' }],
-    [
-      'a value that contains "="',
-      { args: ['--initial-cluster=a=https://h:2380'] },
-      'initial-cluster',
-      { value: 'a=https://h:2380' },
-    ],
-    [
-      'the last of two equal flags',
-      { args: ['--name=a', '--name', 'b'] },
-      'name',
-      { value: 'b', hidden: [{ value: 'a', kind: 'flag' }] },
-    ],
-    [
-      '"true" for a flag without a value',
-      { args: ['--client-cert-auth', '--name=a'] },
-      'client-cert-auth',
-      { value: 'true', kind: 'flag' },
-    ],
     [
       'the default after a boolean flag with a separate value',
       { args: ['--client-cert-auth', 'true', '--name=a'] },
       'name',
       { kind: 'default' },
-    ],
-    ['a variable', { environment: { ETCD_NAME: 'a' } }, 'name', { value: 'a', kind: 'environment' }],
-    [
-      'the default instead of an empty variable',
-      { environment: { ETCD_NAME: '' } },
-      'name',
-      { value: 'default', kind: 'default' },
-    ],
-    [
-      'the later of two variables',
-      {
-        environment: [
-          ['ETCD_NAME', 'a', 'unit:3'],
-          ['ETCD_NAME', 'b', 'file:1'],
-        ],
-      },
-      'name',
-      { value: 'b', from: 'file:1', hidden: [{ value: 'a', from: 'unit:3' }] },
-    ],
-    [
-      'a flag rather than its variable',
-      { args: ['--name=a'], environment: { ETCD_NAME: 'b' } },
-      'name',
-      { value: 'a', kind: 'flag', hidden: [{ value: 'b', kind: 'environment' }] },
-    ],
-    [
-      'a flag next to an empty variable, still listed as a conflict',
-      { args: ['--name=a'], environment: { ETCD_NAME: '' } },
-      'name',
-      { value: 'a', kind: 'flag', hidden: [{ value: '', kind: 'environment' }] },
-    ],
-    [
-      'the configuration file rather than flag and variable',
-      { args: ['--config-file', '/c', '--name=a'], environment: { ETCD_NAME: 'b' }, file: '# mine\nname: c\n' },
-      'name',
-      { value: 'c', kind: 'config-file', from: '/c:2', hidden: [{ value: 'a' }, { value: 'b' }] },
-    ],
-    [
-      'the default if a configuration file omits it',
-      { args: ['--cert-file=/s.pem'], environment: { ETCD_CONFIG_FILE: '/c' }, file: 'name: c\n' },
-      'cert-file',
-      { value: '', kind: 'default', hidden: [{ value: '/s.pem', kind: 'flag' }] },
     ],
     [
       'the --config-file flag rather than its variable',
@@ -101,25 +37,6 @@ describe('the effective setting', () => {
       'config-file',
       { value: '/c', hidden: [{ value: '/d' }] },
     ],
-    [
-      'a key of a section',
-      { args: ['--config-file=/c'], file: 'peer-transport-security:\n  cert-file: /p.pem\n  client-cert-auth: true\n' },
-      'peer-cert-file',
-      { value: '/p.pem', from: '/c:2' },
-    ],
-    [
-      'a list, joined with commas',
-      { args: ['--config-file=/c'], file: 'client-transport-security: {allowed-hostname: [a.lan, b.lan]}' },
-      'client-cert-allowed-hostname',
-      { value: 'a.lan,b.lan' },
-    ],
-    [
-      'a key in any letter case',
-      { args: ['--config-file=/c'], file: 'Listen-Client-URLs: http://h:1\n' },
-      'listen-client-urls',
-      { value: 'http://h:1' },
-    ],
-    ['a default', {}, 'listen-peer-urls', { value: 'http://localhost:2380', kind: 'default' }],
     [
       'a default derived from other settings',
       { args: ['--name=a', '--initial-advertise-peer-urls=https://h:1'] },
@@ -132,7 +49,6 @@ describe('the effective setting', () => {
       'enable-grpc-gateway',
       { value: 'false' },
     ],
-    ['the gateway by default', {}, 'enable-grpc-gateway', { value: 'true' }],
   ])('is %s', (_, given, flag, expected) => {
     expect(of(given, flag)).toMatchObject(expected ?? {});
   });
@@ -141,30 +57,9 @@ describe('the effective setting', () => {
 describe('unknown settings', () => {
   it.each<[what: string, given: Given, expected: object[]]>([
     [
-      'none if etcd knows all flags and variables',
-      { args: ['--name=a'], environment: { ETCD_DATA_DIR: '/d', ETCD_UNSUPPORTED_ARCH: 'arm', PATH: '/' } },
-      [],
-    ],
-    [
-      'a misspelt variable',
-      { environment: { ETCD_TRUSTED_CAFILE: '/ca' } },
-      [{ name: 'ETCD_TRUSTED_CAFILE', from: 'environment' }],
-    ],
-    ['removed flags', { args: ['--debug'] }, [{ name: '--debug' }]],
-    ['none if the version still has the flag', { args: ['--debug'], version: '3.4.23' }, []],
-    [
       'not listed for variables next to a configuration file',
       { environment: { ETCD_CONFIG_FILE: '/c', ETCD_NMAE: 'a' }, file: '' },
       [],
-    ],
-    [
-      'misspelt keys and keys outside their section',
-      { args: ['--config-file=/c'], file: 'nmae: a\ncert-file: /s\nclient-transport-security:\n  trusted-ca: /ca\n' },
-      [
-        { name: 'nmae', from: '/c:1' },
-        { name: 'cert-file', from: '/c:2' },
-        { name: 'client-transport-security.trusted-ca', from: '/c:4' },
-      ],
     ],
     [
       'a key of a later etcd',
@@ -175,14 +70,6 @@ describe('unknown settings', () => {
     const { unknown } = inForce(given);
     expect(unknown).toHaveLength(expected.length);
     expect(unknown).toMatchObject(expected);
-  });
-
-  it('include the reason why a configuration file is unreadable', () => {
-    const broken = (file?: string) => inForce({ args: ['--config-file=/c'], file }).configFile?.broken;
-    expect(broken()).toMatch(/missing/);
-    expect(broken('a: b: c\n')).toMatch(/^line 1/);
-    expect(broken('just words')).toMatch(/key: value/);
-    expect(broken('name: a\n')).toBeUndefined();
   });
 });
 

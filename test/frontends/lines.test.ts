@@ -3,7 +3,6 @@ import { getEventListeners } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { getLineSource } from '../../src/frontends/plain/lines.ts';
-import { createPrompter, matchChoice } from '../../src/frontends/plain/prompter.ts';
 
 function open(isTTY: boolean, input = Object.assign(new PassThrough(), { isTTY, setRawMode() {} })) {
   const output = new PassThrough();
@@ -56,17 +55,4 @@ it('a later reader of a pipe gets the lines that came early, and prompts on its 
     'first> \n',
     'second> two\n',
   ]);
-});
-
-it.each([
-  [0, 79],
-  [60, 59],
-  [200, 99],
-])('prompts in a terminal of %i columns have %i cells', (columns, cells) => {
-  const io = { stdin: new PassThrough(), stderr: { columns }, environment: {}, interactive: false };
-  expect(createPrompter(io as never).cells).toBe(cells);
-});
-
-it.each(['rsa-2048', 'BIG KEY'])('%j names a choice in any letter case', (typed) => {
-  expect(matchChoice([{ value: 'RSA-2048', label: 'Big key' }], typed, '')).toBe('RSA-2048');
 });

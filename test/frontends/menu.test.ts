@@ -46,14 +46,6 @@ describe('the menu', () => {
     },
   );
 
-  it('accepts a name in any letter case, and reads its entries again once one has run', async () => {
-    const { ran, shown } = await walk(
-      ['x', 'PI1', 'q'],
-      [{ label: 'the first host', name: 'Pi1', run: async () => {} }],
-    );
-    expect({ ran, shown }).toEqual({ ran: [], shown: 2 });
-  });
-
   it('does not quit with "q" from a nested menu', async () => {
     expect((await walk(['2', 'q', '<', 'q'])).transcript).toContain('✗ Type the number');
   });

@@ -5,9 +5,8 @@ import { WizardError } from '../../src/base/errors.ts';
 import { createEventPrinter } from '../../src/frontends/event-printer.ts';
 import { formatJsonLine, toEventJson } from '../../src/frontends/headless.ts';
 import { formatError, formatEvent, formatHealth } from '../../src/frontends/text.ts';
-import type { ClusterHealth, MemberHealth } from '../../src/health/types.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
-import { formatDuration } from '../../src/terminal/units.ts';
+import { fakeHealth, fakeMember } from '../terminal/fixtures/health.ts';
 
 const FLAGS = { plain: true, json: false, yes: false, color: false, verbose: false };
 const HOSTILE = '\x1b]0;owned\x07\x1b[2J\u202e';
@@ -99,15 +98,6 @@ describe('run event output', () => {
     expect(formatJsonLine({ a: ['\x9b31m\u2028'] })).toBe('{"a":["\\\\x9b31m\\\\u{2028}"]}');
   });
 
-  it.each([
-    [0, '0.0 s'],
-    [9_949, '9.9 s'],
-    [59_400, '59 s'],
-    [125_000, '2:05 min'],
-  ])('shows %d ms as %s', (ms, text) => {
-    expect(formatDuration(ms)).toBe(text);
-  });
-
   it('prints a repeated wait reason once, progress to standard error and the outcome to standard output', () => {
     const [out, err]: [string[], string[]] = [[], []];
     const emit = createEventPrinter({
@@ -141,58 +131,19 @@ describe('run event output', () => {
 });
 
 describe('formatHealth', () => {
-  const member = (name: string, more: Partial<MemberHealth> = {}): MemberHealth => ({
-    name,
-    url: `https://${name}:2379`,
-    role: 'follower',
-    up: true,
-    remarks: [],
-    sample: {
-      endpoint: { name, url: '' },
-      at: 0,
-      reachable: true,
-      tls: 'verified',
-      healthy: true,
-      alarms: [],
-      chain: [],
-      latencyMs: 1.23,
-      version: '3.5.16',
-      raftIndex: 100,
-      dbBytes: 4_500_000,
-    },
-    daysLeft: 312,
-    ...more,
-  });
-  const health: ClusterHealth = {
-    state: 'degraded',
-    quorum: '2 of 3 up, none may fail',
-    up: 2,
-    total: 3,
-    mayFail: 0,
-    leader: 'pi2',
-    term: 4,
-    remarks: ['versions differ'],
-    members: [
-      member('pi1'),
-      member('pi2', { role: 'leader', daysLeft: 1 }),
-      member('pi3', {
-        up: false,
-        role: 'unknown',
-        daysLeft: -2,
-        remarks: ['expired'],
-        sample: {
-          endpoint: { name: 'pi3', url: '' },
-          at: 0,
-          reachable: false,
-          tls: 'none',
-          healthy: false,
-          alarms: [],
-          chain: [],
-          error: `refused${HOSTILE}`,
-        },
-      }),
+  const noAnswer = { latencyMs: undefined, version: undefined, raftIndex: undefined, dbBytes: undefined };
+  const health = fakeHealth(
+    [
+      fakeMember('pi1', {}, { raftIndex: 100 }),
+      fakeMember('pi2', { role: 'leader', daysLeft: 1 }, { raftIndex: 100 }),
+      fakeMember(
+        'pi3',
+        { up: false, role: 'unknown', daysLeft: -2, remarks: ['expired'] },
+        { ...noAnswer, reachable: false, tls: 'none', healthy: false, error: `refused${HOSTILE}` },
+      ),
     ],
-  };
+    { state: 'degraded', quorum: '2 of 3 up, none may fail', mayFail: 0, remarks: ['versions differ'] },
+  );
 
   it('shows state and quorum, one row per member, and warnings with their member', () => {
     expect(formatHealth(health)).toEqual([

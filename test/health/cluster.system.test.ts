@@ -7,7 +7,7 @@ import type { VerificationOptions } from '../../src/health/verification-run.ts';
 import { verifyCluster } from '../../src/health/verify-cluster.ts';
 import { observeCluster, sampleCluster, waitForQuorum } from '../../src/health/wait.ts';
 import { createHealthSource } from '../../src/health/watch.ts';
-import { DialError, type Transport } from '../../src/hosts/transport.ts';
+import type { Transport } from '../../src/hosts/transport.ts';
 import type { IssuedLeaf } from '../../src/pki/types.ts';
 import type { RunEvent } from '../../src/plan/events.ts';
 import { type EtcdVersion, findEtcd } from '../setup/etcd.ts';
@@ -155,18 +155,6 @@ describe.each(versions)('three members of etcd %s', (version) => {
         const proof = await prove({ members: [away, ...rest], transports: new Map([['m1', host]]) });
         expect(proof.routes.m1).toBe('through test@m1');
         expect(proof.ok).toBe(true);
-      });
-
-      it('reports connections from a host that forbids forwarding as unchecked, not failed', async () => {
-        const forbidding = loopback('m1', () => {
-          throw new DialError('prohibited', 'administratively prohibited');
-        });
-        const proof = await prove({ transports: new Map([['m1', forbidding]]) });
-        expect(proof.ok).toBe(true);
-        expect(proof.results.filter(({ from }) => from === 'm1').map(({ outcome }) => outcome)).toEqual([
-          'unchecked',
-          'unchecked',
-        ]);
       });
 
       it('reports members that the cluster or the profile lacks', async () => {

@@ -6,7 +6,7 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-it('looks again while a leader is elected', async () => {
+it('polls again while a leader is elected', async () => {
   const seen = ['electing', 'electing', 'elected', 'later'];
   expect(
     await pollPastElection(
@@ -17,7 +17,7 @@ it('looks again while a leader is elected', async () => {
   expect(seen).toEqual(['later']);
 });
 
-it('gives up after six looks in three seconds', async () => {
+it('gives up after six polls in three seconds', async () => {
   const times: number[] = [];
   await pollPastElection(
     async () => times.push(Date.now()),

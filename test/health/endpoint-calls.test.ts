@@ -1,4 +1,4 @@
-/** Each call of the client: its request and its answer, by the field numbers of etcd's api/etcdserverpb/rpc.proto. */
+/** Requests and answers of the calls that grpc.system.test.ts does not make, by the field numbers of etcd's api/etcdserverpb/rpc.proto. */
 import { describe, expect, it } from 'vitest';
 import { encodeMessage as encode } from '../../src/etcd/protobuf.ts';
 import type { EndpointClient } from '../../src/etcd-client/endpoint.ts';
@@ -60,42 +60,6 @@ const CALLS: [...Call, Answers][] = [
       ],
     ],
   ],
-  [
-    'members',
-    (c) => c.members(),
-    'Cluster/MemberList',
-    {},
-    [
-      [{}, { clusterId: '0', members: [] }],
-      [
-        { ...HEADER, 2: encode({ 1: 9n, 2: 'a', 3: ['p', 'q'], 4: 'c', 5: true }) },
-        { clusterId: '7', members: [{ id: '9', name: 'a', peerUrls: ['p', 'q'], clientUrls: ['c'], isLearner: true }] },
-      ],
-    ],
-  ],
-  [
-    'usesAuth',
-    (c) => c.usesAuth(),
-    'Auth/Authenticate',
-    { 1: 'etcd-wizard', 2: '' },
-    [
-      [{}, true],
-      ['authentication failed, invalid user ID or password', true],
-      ['authentication is not enabled', false],
-    ],
-  ],
-  [
-    'alarms',
-    (c) => c.alarms(),
-    'Maintenance/Alarm',
-    {},
-    [
-      [
-        [1n, 2n, 3n].map((kind) => ({ 2: encode({ 1: 9n, 2: kind }) })),
-        ['NOSPACE', 'CORRUPT', '3'].map((kind) => ({ memberId: '9', kind })),
-      ],
-    ],
-  ],
   ['clearNoSpace', (c) => c.clearNoSpace('9'), 'Maintenance/Alarm', { 1: 2n, 2: 9n, 3: 1n }, DONE],
   ['compact', (c) => c.compact(9), 'KV/Compact', { 1: 9n, 2: true }, [...DONE, [COMPACTED, undefined]]],
   [
@@ -128,10 +92,6 @@ const CALLS: [...Call, Answers][] = [
     { 1: 4n },
     [[HEADER, { revision: 4, hash: 0, compacted: 0 }]],
   ],
-  ['put', (c) => c.put('k', 'v'), 'KV/Put', { 1: 'k', 2: 'v' }, DONE],
-  ['put with a lease', (c) => c.put('k', 'v', '66'), 'KV/Put', { 1: 'k', 2: 'v', 3: 66n }, DONE],
-  ['grantLease', (c) => c.grantLease(5), 'Lease/LeaseGrant', { 1: 5n }, [[{ 2: 66n }, '66']]],
-  ['revokeLease', (c) => c.revokeLease('66'), 'Lease/LeaseRevoke', { 1: 66n }, DONE],
   [
     'hasLease',
     (c) => c.hasLease('66'),
@@ -153,7 +113,6 @@ const CALLS: [...Call, Answers][] = [
       [{}, 0],
     ],
   ],
-  ['count', (c) => c.count('a/'), 'KV/Range', { 1: 'a/', 2: 'a0', 9: true }, [[{ 4: 3n }, 3]]],
   [
     'listKeys',
     (c) => c.listKeys(bytes('a'), 2),
@@ -198,7 +157,6 @@ const CALLS: [...Call, Answers][] = [
       [{}, [false]],
     ],
   ],
-  ['deleteAll', (c) => c.deleteAll('a/'), 'KV/DeleteRange', { 1: 'a/', 2: 'a0' }, DONE],
 ];
 
 describe.each(CALLS)('%s', (_, call, method, request, answers) => {

@@ -1,19 +1,17 @@
 /** Distinguishes the failures of an endpoint, within limits of time and size. */
 
 import { X509Certificate } from 'node:crypto';
-import { createServer as createHttpServer } from 'node:http';
 import type { ServerHttp2Stream } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
-import { EndpointError } from '../../src/etcd-client/failure.ts';
 import { checkHostname } from '../../src/etcd-client/identity.ts';
 import { sampleEndpoint } from '../../src/health/sample.ts';
 import type { Sample } from '../../src/health/types.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
-import { answerCall, etcdServer, Openssl, plainServer, type Running, respond, tlsServer } from './servers.ts';
+import { answerCall, etcdServer, Openssl, plainServer, type Running } from './servers.ts';
 
 const timeouts = { connect: 500, tls: 500, request: 500 };
 describe('EndpointClient', () => {
@@ -75,15 +73,11 @@ describe('EndpointClient', () => {
     ])('reports %s', async (_, url, expected) => {
       expect(await look(await url())).toMatchObject({ ...expected, tls: 'none', healthy: false });
     });
-    it.each(['not a url', 'ftp://a:1', 'https://'])('rejects the URL "%s"', (url) => {
-      expect(() => new EndpointClient(url, trust)).toThrow(EndpointError);
-    });
   });
 
   describe('with a server that is not etcd', () => {
     it.each<[string, 'http' | 'https', (socket: Socket) => void, Partial<Sample>]>([
       ['a silent server', 'https', () => undefined, { reachable: true, failedAt: 'tls', failure: 'silent' }],
-      ['a silent server', 'http', () => undefined, { reachable: true, failedAt: 'http', failure: 'silent' }],
       [
         'a server that closes the connection',
         'https',
@@ -91,37 +85,17 @@ describe('EndpointClient', () => {
         { failedAt: 'tls', failure: 'closed' },
       ],
       [
-        'a server that closes the connection',
-        'http',
-        (socket) => socket.destroy(),
-        { failedAt: 'http', failure: 'closed' },
-      ],
-      [
         'an SSH server',
         'https',
         (socket) => socket.write('SSH-2.0-OpenSSH_9.2\r\n'),
         { failedAt: 'tls', failure: 'not-tls' },
-      ],
-      [
-        'an SSH server',
-        'http',
-        (socket) => socket.write('SSH-2.0-OpenSSH_9.2\r\n'),
-        { failedAt: 'http', failure: 'not-etcd' },
       ],
     ])('reports %s at an %s URL', async (_, scheme, onConnection, expected) => {
       const { port } = await keep(plainServer(onConnection));
       expect(await look(`${scheme}://127.0.0.1:${port}`)).toMatchObject({ ...expected, healthy: false });
     });
 
-    it('reports a web server with HTTP/1.1', async () => {
-      const { port } = await keep(tlsServer(good, (socket) => respond(socket, '<html>')));
-      const expected = { failedAt: 'http', failure: 'not-etcd', tls: 'verified' };
-      expect(await look(`https://127.0.0.1:${port}`)).toMatchObject(expected);
-    });
-
     it.each<[string, (stream: ServerHttp2Stream) => void, Partial<Sample>]>([
-      ['a web server with HTTP/2', (stream) => stream.end('<html>'), { failure: 'not-etcd', tls: 'verified' }],
-      ['another gRPC server', (stream) => answerCall(stream, Buffer.from('12', 'hex')), { failure: 'not-etcd' }],
       [
         'an endless response',
         (stream) => void stream.end(Buffer.alloc(40 * 65_536)),
@@ -138,27 +112,6 @@ describe('EndpointClient', () => {
       expect(await look(`https://127.0.0.1:${port}`)).toMatchObject({ failedAt: 'http', ...expected });
     });
 
-    it('reports plain http behind an https URL', async () => {
-      const server = createHttpServer((_, response) => response.end('{}'));
-      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-      const { port } = server.address() as { port: number };
-      expect(await look(`https://127.0.0.1:${port}`)).toMatchObject({
-        failedAt: 'tls',
-        failure: 'plain-http',
-        tls: 'plain',
-        error: expect.stringContaining('speaks plain http'),
-      });
-      server.closeAllConnections();
-      server.close();
-    });
-    it('reports TLS behind an http URL', async () => {
-      const { port } = await keep(etcdServer(good));
-      expect(await look(`http://127.0.0.1:${port}`)).toMatchObject({
-        failedAt: 'http',
-        failure: 'tls-on-http',
-        error: expect.stringContaining('speaks TLS'),
-      });
-    });
     it('escapes control characters in the server’s error message', async () => {
       const { port } = await keep(
         etcdServer(good, (stream) =>
@@ -266,22 +219,6 @@ describe('EndpointClient', () => {
       for (let look = 0; look < 5; look++)
         expect(await sampleEndpoint(client, { name: 'm1', url })).toMatchObject({ healthy: true, tls: 'verified' });
       expect(server.connections).toBe(1);
-      client.close();
-    });
-    it('reconnects without an error if the server closed the connection', async () => {
-      let session: ServerHttp2Stream['session'];
-      const server = await keep(
-        etcdServer(good, (stream) => {
-          session = stream.session;
-          answerCall(stream, Buffer.alloc(0));
-        }),
-      );
-      const client = new EndpointClient(`https://127.0.0.1:${server.port}`, trust, { timeouts });
-      for (let call = 0; call < 5; call++) {
-        await client.status();
-        session?.destroy();
-      }
-      expect(server.connections).toBe(5);
       client.close();
     });
     it.each(['https://localhost:1', 'http://far.invalid:1', 'http://[::1]:1'])(

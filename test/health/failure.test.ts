@@ -2,8 +2,6 @@
 import { describe, expect, it } from 'vitest';
 import {
   createCredentialsError,
-  createEtcdError,
-  createHttpError,
   createTcpError,
   createTlsError,
   createVerifyError,
@@ -80,29 +78,6 @@ describe('createVerifyError', () => {
     const failure = createVerifyError(verdict);
     expect(failure).toMatchObject({ kind: 'server-certificate', tls: 'refused-by-us' });
     expect(failure.message).toMatch(words);
-  });
-});
-
-describe('createHttpError', () => {
-  it.each<[string, string]>([
-    ['ETIMEDOUT', 'silent'],
-    ['ERR_TOO_LARGE', 'not-etcd'],
-    ['HPE_INVALID_CONSTANT', 'not-http'],
-    ['ERR_NOT_GRPC', 'not-etcd'],
-    ['ECONNRESET', 'closed'],
-  ])('classifies %s as "%s"', (code, kind) => {
-    expect(createHttpError(coded(code), 'pi1')).toMatchObject({ stage: 'http', kind });
-  });
-});
-
-describe('createEtcdError', () => {
-  it.each<[number, string, string]>([
-    [7, 'etcdserver: permission denied', 'denied'],
-    [3, 'etcdserver: user name is empty', 'denied'],
-    [3, 'etcdserver: key is not provided', 'etcd'],
-    [14, 'etcdserver: no leader', 'etcd'],
-  ])('classifies gRPC code %i with "%s" as "%s"', (code, message, kind) => {
-    expect(createEtcdError(code, message)).toMatchObject({ stage: 'etcd', kind });
   });
 });
 

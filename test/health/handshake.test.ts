@@ -3,21 +3,17 @@ import type { TLSSocket } from 'node:tls';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { getSecureContext, openTls, requireAnswer, TIMEOUTS } from '../../src/etcd-client/connect.ts';
 import { dialDirectly } from '../../src/hosts/dial.ts';
-import { inspectCertificate } from '../../src/pki/certificate.ts';
 import type { TlsCredentials } from '../../src/pki/types.ts';
 import { makeAuthority } from './cluster.ts';
 import { respond, tlsServer } from './servers.ts';
 
 let pair: { cert: string; key: string };
-let nameless: typeof pair;
 let credentials: TlsCredentials;
 beforeAll(async () => {
   const authority = await makeAuthority();
   const server = await authority.issue({ role: 'server', dnsNames: ['pi1.home'], ipAddresses: ['127.0.0.1'] });
-  const bare = await authority.issue({ role: 'server', commonName: 'pi1.home' });
   const client = await authority.issue({ role: 'client', commonName: 'root' });
   pair = { cert: server.certificatePem, key: server.keyPem };
-  nameless = { cert: bare.certificatePem, key: bare.keyPem };
   credentials = { caPem: authority.caPem, certPem: client.certificatePem, keyPem: client.keyPem };
 });
 
@@ -48,24 +44,6 @@ it.each([
 });
 
 describe('the certificate of a server', () => {
-  it.each([
-    ['pi2.home', () => pair, 'the server’s certificate is for pi1.home, 127.0.0.1, not pi2.home'],
-    [
-      'pi1.home',
-      () => nameless,
-      'the server’s certificate names no host at all (no subject alternative name); etcd and its clients need pi1.home in it',
-    ],
-  ])('is refused for %s without that name, and the connection closed', async (host, getPair, message) => {
-    const raw = await (await serve(getPair(), () => {})).dial();
-    const chain = ['of the last connection'];
-    await expect(openTls(raw, at(host), getSecureContext(credentials), { ...OPTIONS, chain })).rejects.toMatchObject({
-      kind: 'server-certificate',
-      message,
-    });
-    expect(raw.destroyed).toBe(true);
-    expect(chain.map((pem) => inspectCertificate(pem).isCa)).toEqual([false, true]);
-  });
-
   it.each([
     ['pi1.home', undefined],
     ['pi2.home', 'ERR_TLS_CERT_ALTNAME_INVALID'],

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import BOOT from '../../src/hosts/scripts/boot.sh';
 import { scriptThenInput } from '../../src/hosts/scripts/boot.ts';
 import { prependPath, shells, temporary } from './shells.ts';
@@ -12,11 +12,7 @@ const INPUT = Buffer.from('\0first\n#end\nlast without line break');
 const run = (input: Buffer) => spawnSync('sh', ['-c', BOOT, 'sh', 'argument'], { input });
 
 describe.each(shells())('the loader of scripts, $name', ({ use }) => {
-  let undo: () => void;
-  beforeEach(() => {
-    undo = use();
-  });
-  afterEach(() => undo());
+  beforeEach(() => use());
 
   it('runs the script with its arguments, and leaves it every byte of its own input', () => {
     const { status, stdout } = run(scriptThenInput(SCRIPT, INPUT));

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { buildBundleStream, getUnpackFolder } from '../../src/hosts/bundle-stream.ts';
 import BOOT from '../../src/hosts/scripts/boot.sh';
 import { scriptThenInput } from '../../src/hosts/scripts/boot.ts';
@@ -16,11 +16,7 @@ import { createFolderPerTest, folder, prependPath, shells, temporary } from './s
 createFolderPerTest(existsSync('/dev/shm') ? '/dev/shm' : undefined);
 
 describe.each(shells())('putBundle under $name', ({ use }) => {
-  let undo: () => void;
-  beforeEach(() => {
-    undo = use();
-  });
-  afterEach(() => undo());
+  beforeEach(() => use());
 
   it('changes nothing when the stream ends early, at any byte', async () => {
     writeFileSync(join(folder, 'a'), 'old');

@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { WizardError } from '../../src/base/errors.ts';
 import type { FileBundle } from '../../src/hosts/transport.ts';
 import { file, leftovers, put, read, versioned } from './bundles.ts';
@@ -35,11 +35,7 @@ async function failure(promise: Promise<unknown>): Promise<WizardError> {
 }
 
 describe.each(shells())('putBundle under $name', ({ use }) => {
-  let undo: () => void;
-  beforeEach(() => {
-    undo = use();
-  });
-  afterEach(() => undo());
+  beforeEach(() => use());
 
   it('writes thirty files with odd names, their modes and folders, and nothing else', async () => {
     const odd = ['it\'s $(touch x) `y` "z".pem', '-rf', '*', '.hidden', ' lead and trail ', 'a;b&c|d', '#x', '~'];

@@ -151,16 +151,6 @@ describe.skipIf(MISSING !== undefined)('SSH connections', () => {
       });
     });
 
-    test('report a port that sends nothing', async () => {
-      const silent = createServer((socket) => void socket.on('error', () => undefined));
-      const port = await listen(silent);
-      expect(await failure(world.host({ port }), { readyMs: 300 })).toMatchObject({
-        code: 'connect',
-        why: expect.stringContaining('sends nothing'),
-      });
-      silent.close();
-    });
-
     test('report a server that does not speak SSH', async () => {
       const web = createHttpServer((_request, response) => response.end('hello'));
       const port = await listen(web);

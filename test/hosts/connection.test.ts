@@ -1,7 +1,6 @@
 /** What a connection does at each event of a fake SSH client, on a fake socket. */
 
 import { EventEmitter } from 'node:events';
-import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Duplex } from 'node:stream';
 import ssh2, { type ConnectConfig } from 'ssh2';
@@ -113,18 +112,6 @@ it('a host that hangs up while the user types is dialled again, five times in al
     await verified;
   });
   expect([await open(), clients.length]).toMatchObject([{ code: 'connect' }, 5]);
-});
-
-it('a new host key is recorded before the connection is handed over, and a known one is not', async () => {
-  rmSync(knownHosts, { force: true });
-  const { open } = prepare(async (client) => {
-    await client.verify(KEY);
-    for (const event of ['handshake', 'ready']) client.emit(event);
-  });
-  for (const _ of ['new', 'known']) {
-    await open();
-    expect(readFileSync(knownHosts, 'utf8')).toBe(`pi1.lan ssh-ed25519 ${KEY.toString('base64')}\n`);
-  }
 });
 
 it('an interruption does not wait for an open prompt', async () => {

@@ -27,20 +27,23 @@ describe('dialDirectly', () => {
   });
 });
 
-describe('a host that opens no connection for this machine', () => {
+describe('a channel that a host refuses to open', () => {
   // Reasons of RFC 4254, 5.1: 1 prohibited, 2 connect failed, 3 unknown type of channel.
   it.each([
     ['(SSH) Channel open failure: open failed', 1, 9, 'prohibited'],
     ['(SSH) Channel open failure: unknown channel type', 3, 9, 'prohibited'],
     ['Connection refused', 2, 9000, 'refused'],
     ['Connection timed out', 2, 9, 'timeout'],
+    ['Operation timed out', 2, 9, 'timeout'],
     ['No route to host', 2, 9, 'unreachable'],
     ['Name or service not known', 2, 9, 'unresolved'],
+    ['Name does not resolve', 2, 9, 'unresolved'],
+    ['Temporary failure in name resolution', 2, 9, 'unresolved'],
     // Dropbear names no reason.
     ['', 2, 2499, 'refused'],
     ['', 2, 2500, 'timeout'],
     ['Connection refused', undefined, 9, 'closed'],
-  ])('said %j (%s) after %d ms: %s', (message, reason, elapsedMs, expected) => {
+  ])('with the message %j (reason %s) after %d ms counts as %s', (message, reason, elapsedMs, expected) => {
     expect(classifyDialFailure({ message, reason }, elapsedMs)).toBe(expected);
   });
 });

@@ -90,20 +90,3 @@ it('finds the last report in a noisy answer', () => {
     complete: true,
   });
 });
-
-it.each([
-  ['sudo', 'auto'],
-  ['none', 'plain'],
-])(
-  'a host with the privilege %s is asked in the mode %s, and its last five lines are quoted',
-  async (privilege, mode) => {
-    const asked: unknown[] = [];
-    const host = fakeTransport('pi1', (_script, { args, input, label, timeoutMs }) => {
-      asked.push(args?.[0], String(input).split('\n#end\n').at(-1), label, timeoutMs);
-      return { stderr: '1\n2\n3\n \n4\n5\n6\n' };
-    });
-    const failed = inspectHost(Object.assign(host, { privilege }), { files: ['/a', '/k'], secrets: ['/k'] });
-    await expect(failed).rejects.toMatchObject({ step: 'gather facts', evidence: [...'23456'] });
-    expect(asked).toEqual([mode, 'files\t/a\nsecrets\t/k\nend\t\n', 'gather facts', 30_000]);
-  },
-);

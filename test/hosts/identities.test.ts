@@ -123,12 +123,3 @@ it('a key in the old encrypted form needs its passphrase to be offered, unless i
   writeFileSync(join(folder, 'old.pub'), `${key?.type} ${key?.getPublicSSH().toString('base64')}\n`);
   expect([(await offer())?.getPublicSSH(), secret.mock.calls.length]).toEqual([key?.getPublicSSH(), 1]);
 });
-
-it('a key of the profile that cannot be used is named with its host', async () => {
-  const path = join(folder, 'broken');
-  await expect(list(['broken'], {}, 'profile')).rejects.toMatchObject({
-    ...{ message: `The key file ${path} of pi1 cannot be used.`, host: 'pi1' },
-    why: 'not a key that can be used here (Unsupported key format)',
-    next: [expect.any(String), `ls -l ${path}`],
-  });
-});

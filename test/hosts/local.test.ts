@@ -154,11 +154,7 @@ describe('dial on this machine', () => {
 });
 
 describe.each(shells())('measureFsync under $name', ({ use }) => {
-  let undo: () => void;
-  beforeEach(() => {
-    undo = use();
-  });
-  afterEach(() => undo());
+  beforeEach(() => use());
 
   it('returns latencies, and leaves no files behind', async () => {
     const times = await measureFsync(transport, join(folder, 'not/there/yet'), { privileged: false });

@@ -20,11 +20,7 @@ const lockAs = (owner: string, staleAfterMs = 120_000) =>
 const seconds = () => Math.floor(Date.now() / 1000);
 
 describe.each(shells())('takeLock under $name', ({ use }) => {
-  let undo: () => void;
-  beforeEach(() => {
-    undo = use();
-  });
-  afterEach(() => undo());
+  beforeEach(() => use());
 
   it('refuses other runs until the release, and names the holder', async () => {
     const lock = await lockAs('ann@laptop');

@@ -23,7 +23,7 @@ test('is made again if it cannot be read, as some keys that ssh2 generates', asy
   await expect(formatAuthorizedKey('broken', '')).rejects.toThrow('Unsupported key format');
 });
 
-test('is put on a host, or the host’s first word is told', async () => {
+test('is installed on a host, or the first line of the host’s error is reported', async () => {
   const allow = (answer: { code?: number; stderr?: string }) =>
     allowLoginKey(
       fakeTransport('pi1', () => answer),

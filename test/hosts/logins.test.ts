@@ -277,7 +277,7 @@ async function show(title: string, each: Case): Promise<string> {
     .replaceAll(/SHA256:[\w+/]{43}/g, 'SHA256:…');
 }
 
-it('each login goes as in the file', async () => {
+it('each login has the prompts and result in logins.txt', async () => {
   const texts: string[] = [];
   for (const [title, each] of Object.entries(CASES)) texts.push(await show(title, each));
   await expect(texts.join('\n')).toMatchFileSnapshot('logins.txt');

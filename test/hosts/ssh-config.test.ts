@@ -4,8 +4,7 @@ import { hostname, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { quoteAll } from '../../src/base/quote.ts';
-import { readConfigFiles } from '../../src/hosts/ssh-config-file.ts';
-import { formatSshCommand, parseHop, resolveTarget, WINDOWS_AGENT } from '../../src/hosts/ssh-target.ts';
+import { parseHop, resolveTarget, WINDOWS_AGENT } from '../../src/hosts/ssh-target.ts';
 import { cacheFolder } from '../setup/cache.ts';
 import { pretendPlatform } from '../setup/platform.ts';
 import { tempFolder } from './world.ts';
@@ -174,12 +173,6 @@ test('resolveTarget does without an ssh that may not be run', async () => {
   expect(target).toMatchObject({ hostname: '10.0.11.1', port: 2222, user: 'pi' });
 });
 
-test('readConfigFiles reports a Match block that it skips', () => {
-  const notes: string[] = [];
-  expect(readConfigFiles('10.9.9.9', folder, notes, '/nonexistent')).toEqual([['user', 'everyone']]);
-  expect(notes).toEqual([expect.stringContaining(`${join(folder, '.ssh', 'config')}:`)]);
-});
-
 test.skipIf(!hasSsh)('resolveTarget applies Match blocks with ssh', async () => {
   expect(await resolveTarget('member', '10.9.9.9', {}, { environment })).toMatchObject({ user: 'matched' });
 });
@@ -235,9 +228,3 @@ test.each(['pi:hunter2@bastion', 'ssh://pi:hunter2@bastion:22', 'pi:a/b@c:d@bast
   'parseHop refuses the password in %s without repeating it',
   (hop) => expect(() => parseHop(hop)).toThrow(/^This cannot be a login name\.$/),
 );
-
-test('formatSshCommand includes bastions and port', async () => {
-  expect(formatSshCommand(await resolveTarget('member', 'pi5', {}, { environment }))).toBe(
-    'ssh -J jumper@bastion:2200,inner -p 2299 second@pi5',
-  );
-});

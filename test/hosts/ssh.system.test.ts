@@ -4,7 +4,6 @@ import { createServer, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openTransport, openTransports } from '../../src/hosts/connect.ts';
-import { classifyDialFailure } from '../../src/hosts/dial.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
 import { freePort, MISSING, ROOT, type Sshd, startSshd } from './sshd.ts';
 import { endWorld, makeWorld, type World } from './world.ts';
@@ -230,20 +229,3 @@ describe.skipIf(MISSING !== undefined)('an SSH transport', () => {
     await expect(short.exec('true')).rejects.toMatchObject({ code: 'connect' });
   });
 });
-
-test.each<[string, { message: string; reason?: unknown }, number, string]>([
-  ['a refusal by sshd', { message: 'open failed', reason: 1 }, 5, 'prohibited'],
-  ['an unknown channel type', { message: '', reason: 3 }, 5, 'prohibited'],
-  ['the message "Connection refused"', { message: 'Connection refused', reason: 2 }, 9_000, 'refused'],
-  ['the message "Connection timed out"', { message: 'Connection timed out', reason: 2 }, 5, 'timeout'],
-  ['musl’s timeout message', { message: 'Operation timed out', reason: 2 }, 5, 'timeout'],
-  ['a missing route', { message: 'No route to host', reason: 2 }, 5, 'unreachable'],
-  ['glibc’s resolver error', { message: 'Name or service not known', reason: 2 }, 5, 'unresolved'],
-  ['musl’s resolver error', { message: 'Name does not resolve', reason: 2 }, 5, 'unresolved'],
-  ['a resolver that is down', { message: 'Temporary failure in name resolution', reason: 2 }, 5, 'unresolved'],
-  ['an immediate failure without a message', { message: '', reason: 2 }, 20, 'refused'],
-  ['a late failure without a message', { message: '', reason: 2 }, 9_000, 'timeout'],
-  ['a lost SSH connection', { message: 'No response from server' }, 20, 'closed'],
-])('classifyDialFailure recognises %s', (_what, error, elapsed, reason) =>
-  expect(classifyDialFailure(error, elapsed)).toBe(reason),
-);

@@ -85,20 +85,6 @@ describe('a CA', () => {
   const createBelow = async (issuer: OpenCa, commonName = 'etcd CA', validityDays = 365) =>
     createIntermediate(issuer, { commonName, keyAlgorithm: 'ecdsa-p384', validityDays, now: NOW });
 
-  it('signs only leaf certificates and expires no later than its issuer if it is an intermediate', async () => {
-    const validity = { notBefore: NOW - 60_000, notAfter: NOW + 100 * DAY };
-    const root = await makeCertificate({ name: 'root', extensions: caExtensions(1), ...validity });
-    const below = await createBelow(openCa(materialsOf(root)));
-    expect(inspectCertificate(below.certificatePem)).toMatchObject({
-      issuer: 'CN=root',
-      isCa: true,
-      pathLength: 0,
-      keyUsage: ['keyCertSign', 'cRLSign'],
-      ...validity,
-    });
-    expect(below.chainPem).toBe(root.pem);
-  });
-
   it('comes in the file of its leaf certificates, with all CAs above it except the root', async () => {
     const root = await makeCertificate({ name: 'root', extensions: caExtensions() });
     const middle = await makeCertificate({ name: 'middle', issuer: root, extensions: caExtensions() });

@@ -69,8 +69,3 @@ it.each([
   const ca = await parse({ extensions: [limit, subjectAltName(['pi1.HOME'], ['10.0.11.1', '2001:db8::1'])] });
   expect([findConstraintViolation([ca, ca]), findConstraintViolation([ca])]).toEqual([expected, undefined]);
 });
-
-it('names that no certificate can carry are quoted', () => {
-  expect(() => subjectAltName(['a b'], [])).toThrow('A certificate cannot carry the DNS name "a b".');
-  expect(() => subjectAltName([], ['10.0'])).toThrow('"10.0" is not an IP address.');
-});

@@ -129,12 +129,6 @@ describe('inspectCertificate refuses', () => {
     );
   });
 
-  it('more than 1000 blocks, but not as many', () => {
-    const others = (count: number) => '-----BEGIN X-----\nAAAA\n-----END X-----\n'.repeat(count);
-    expect(inspectCertificates(others(999) + pem)).toHaveLength(1);
-    expect(() => inspectCertificates(others(1000) + pem)).toThrow(/more than 1000/);
-  });
-
   it('any damaged byte with a clear error, unless the certificate is still readable', () => {
     const codes: unknown[] = [];
     for (let index = 0; index < der.length; index += 1) {

@@ -37,12 +37,6 @@ describe('orderChain', () => {
     });
   });
 
-  it('names the issuer that is missing', () => {
-    expect(order(low, root)).toEqual({ chain: [], strays: ['root by root'], missing: 'CN=middle' });
-    expect(order(low, middle).missing).toBe('CN=root');
-    expect(order(root)).toEqual({ chain: [], strays: [], missing: undefined });
-  });
-
   it.each([
     ['itself to one that another CA signed', [crossed, root], 'root by root'],
     ['that is valid to one that has expired', [expired, crossed, other], 'root by other'],

@@ -22,7 +22,7 @@ describe.each(versions)('a revocation list and etcd %s', (version) => {
   let cluster: TestCluster | undefined;
   afterEach(() => cluster?.remove());
 
-  it.skipIf(binary === undefined)('refuse whoever is in it, and everybody once it is gone', async () => {
+  it.skipIf(binary === undefined)('refuse the listed certificates, and all clients once the list is gone', async () => {
     cluster = await TestCluster.create(binary ?? '', 1, [`--client-crl-file=${LIST}`, `--peer-crl-file=${LIST}`]);
     const { authority, credentials, folder, members } = cluster;
     const lost = credentialsOf(authority.caPem, await authority.issue({ role: 'client', commonName: 'laptop' }));

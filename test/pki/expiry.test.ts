@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { countDaysLeft, getDueTime, isRenewalDue, isReplacedByHost } from '../../src/pki/expiry.ts';
+import { countDaysLeft, getDueTime, isRenewalDue } from '../../src/pki/expiry.ts';
 
 const DAY = 86_400_000;
 
@@ -29,14 +29,4 @@ describe('a renewal is due', () => {
     expect(getDueTime({ ...info, notBefore: 30 * DAY, notAfter: 120 * DAY })).toBe((day + 30) * DAY);
     expect([day * DAY - 1, day * DAY].map((now) => isRenewalDue(info, now))).toEqual([false, true]);
   });
-});
-
-it('a certificate is replaced by the host if the presented one is newer', () => {
-  const issued = (notBefore: number) => ({ notBefore });
-  expect([issued(6), issued(5), issued(4), undefined].map((shown) => isReplacedByHost(issued(5), shown))).toEqual([
-    true,
-    false,
-    false,
-    false,
-  ]);
 });

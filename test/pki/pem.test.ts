@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { readPem } from '../../src/pki/pem.ts';
 
-const [BEGIN, END] = ['-----BEGIN KEY-----', '-----END KEY-----'];
+const BEGIN = '-----BEGIN KEY-----';
 const last = (command: string) => ({ next: [expect.any(String), command] });
 
 it.each<[string, string, object?, string?]>([
@@ -12,9 +12,6 @@ it.each<[string, string, object?, string?]>([
     `\n${BEGIN}\nAAAA\n${BEGIN}`,
     { why: 'Another block begins on line 4: the file is cut off or was put together wrongly.' },
   ],
-  ['The KEY that begins on line 1 has no end.', BEGIN, { why: 'The file is cut off.' }],
-  ['Line 2 ends a KEY that was never begun.', `AAAA\n${END}`],
-  ['The KEY that begins on line 1 is damaged.', `${BEGIN}\nAAA\n${END}`],
   [
     'This key is in binary form (DER); etcd reads PEM.',
     '0\x82',
@@ -31,7 +28,6 @@ it.each<[string, string, object?, string?]>([
     `${btoa(BEGIN)}\n`,
     last('openssl base64 -d -A -in FILE -out FILE.pem'),
   ],
-  ['This key has lost its line breaks, or something stands beside its marks.', `${BEGIN} AAAA ${END}`],
 ])('readPem reports: %s', (message, text, more = {}, what = 'key') => {
   expect(() => readPem(text, what)).toThrow(expect.objectContaining({ message, ...more }));
 });

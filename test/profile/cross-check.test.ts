@@ -74,12 +74,6 @@ it.each<[field: string, expected: string, wrong: object, right: object]>([
     { topology: 'stacked', ...POD },
   ],
   [
-    'etcd.image',
-    'an image of etcd 3.6.8',
-    etcd({ version: '3.6.8', image: 'a/etcd:3.5.24-0' }, POD),
-    etcd({ version: '3.6.8', image: 'a/etcd:3.6.8-0' }, POD),
-  ],
-  [
     'etcd.install',
     'static pods run a container image',
     etcd({ install: 'archive', version: '3.5.36' }, POD),

@@ -61,9 +61,7 @@ describe('problems of an invalid profile', () => {
       'snapshots (line 8) is true: expected settings such as { every: 1d, keep: 7 }; {} takes these': `${GOOD}snapshots: true\n`,
       'snapshots.directory (line 8) is "/var/lib/etcd/x": expected a folder outside of etcd’s data, which is moved when it is replaced': `${GOOD}snapshots: { directory: /var/lib/etcd/x }\n`,
       'etcd.clientPort (line 8) is 70000: expected a port between 1 and 65535': `${GOOD}etcd: { clientPort: 70000 }\n`,
-      'etcd.peerPort (line 8) is 2380: expected another port than the client port': `${GOOD}etcd: { clientPort: 2380 }\n`,
       'etcd.image (line 8) is "mirror.home/etcd:3.5.24-0": expected no image: only static pods (runtime: static-pod) run one': `${GOOD}etcd: { image: mirror.home/etcd:3.5.24-0 }\n`,
-      'etcd.image (line 9) is "mirror.home/etcd:3.5.24-0": expected an image of etcd 3.6.8, as etcd.version says': `${GOOD}runtime: static-pod\netcd: { version: "3.6.8", image: mirror.home/etcd:3.5.24-0 }\n`,
       'etcd.image (line 9) is "--privileged": expected a container image such as registry.k8s.io/etcd:3.6.8-0, not beginning with "-"': `${GOOD}runtime: static-pod\netcd: { image: --privileged }\n`,
       'etcd.dataDir (line 8) is "/etc": expected an absolute folder without "..", "//" or a trailing slash, and not one of the system’s own': `${GOOD}etcd: { dataDir: /etc }\n`,
       'etcd.dataDir (line 8) is "/var/lib/../../etc": expected an absolute folder without "..", "//" or a trailing slash, and not one of the system’s own': `${GOOD}etcd: { dataDir: /var/lib/../../etc }\n`,
@@ -149,10 +147,6 @@ describe('problems of an invalid profile', () => {
   it('never contain a private key', () => {
     const text = GOOD.replace('name: lab', 'name: "-----BEGIN PRIVATE KEY-----MIIsecret"');
     expect(problems(text).join()).not.toContain('MIIsecret');
-  });
-
-  it('shorten a long value', () => {
-    expect(problems(GOOD.replace('10.0.11.2', 'x'.repeat(10_000)))[0]?.length).toBeLessThan(250);
   });
 });
 

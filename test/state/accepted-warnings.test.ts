@@ -40,7 +40,7 @@ it('leaves out what was accepted, and shows other hosts, other words and what st
   ]);
 });
 
-it('shows everything without a usable file, and mends it', async () => {
+it('shows everything without a usable file, and rewrites it', async () => {
   await writeFile(file, '{"half');
   expect(await show(warning('pi1'))).toEqual(['pi1 keeps its data in memory.', 0]);
   await new AcceptedWarnings(file).add([warning('pi1')]);

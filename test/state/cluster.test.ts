@@ -16,7 +16,7 @@ import type { IssuedLeaf } from '../../src/pki/types.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { writeAtomic } from '../../src/state/files.ts';
 import { controllerPaths } from '../../src/state/paths.ts';
-import { readSecretFile } from '../../src/state/secret-file.ts';
+import { rootSpec } from '../pki/certificates.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -27,16 +27,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const PEM = (label: string, text: string) =>
   `-----BEGIN ${label}-----\n${Buffer.from(text).toString('base64')}\n-----END ${label}-----\n`;
 const leaf = (commonName: string): IssuedLeaf => ({
-  spec: {
-    id: `client/${commonName}`,
-    role: 'client',
-    anchor: 'client',
-    commonName,
-    dnsNames: [],
-    ipAddresses: [],
-    keyAlgorithm: 'ecdsa-p256',
-    validityDays: 1,
-  },
+  spec: { ...rootSpec, id: `client/${commonName}`, commonName },
   certificatePem: PEM('CERTIFICATE', `certificate of ${commonName}`),
   keyPem: PEM('PRIVATE KEY', `key of ${commonName}`),
 });
@@ -207,32 +198,5 @@ describe('controllerPaths', () => {
     ],
   ])('follows HOME and absolute XDG folders: %j', (environment, config, state) => {
     expect(controllerPaths(environment)).toMatchObject({ config, state, knownHosts: `${state}/known_hosts` });
-  });
-});
-
-describe('readSecretFile', () => {
-  it('returns the first line', async () => {
-    const path = join(folder, 'secret');
-    writeFileSync(path, 'hunter 2\nmore\n', { mode: 0o600 });
-    expect(await readSecretFile(path)).toBe('hunter 2');
-  });
-
-  it.each([
-    ['readable by others', 'x\n', 0o644, /Other users/],
-    ['empty', '', 0o600, /first line is empty/],
-  ])('refuses a file that is %s', async (_, content, bits, why) => {
-    const path = join(folder, 'secret');
-    writeFileSync(path, content);
-    chmodSync(path, bits);
-    await expect(readSecretFile(path)).rejects.toMatchObject({ code: 'bad-input', why: expect.stringMatching(why) });
-  });
-
-  it('names a missing file', async () => {
-    await expect(readSecretFile(join(folder, 'nowhere'))).rejects.toMatchObject({
-      code: 'bad-input',
-      message: expect.stringContaining('nowhere'),
-      why: 'It is not there.',
-      next: [`ls -l ${join(folder, 'nowhere')}`],
-    });
   });
 });

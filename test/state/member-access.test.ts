@@ -2,9 +2,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { parseProfile } from '../../src/profile/parse.ts';
 import { ClusterState, readMemberAccess } from '../../src/state/cluster.ts';
 import { createFolder } from '../create-folder.ts';
+import { profileOf } from '../etcd/fixtures.ts';
 import { leafSpec } from '../pki/certificates.ts';
 
 const folder = createFolder();
@@ -23,15 +23,9 @@ async function stateWith(...clients: string[]) {
   }
   return state;
 }
-function profileOf(...clients: object[]) {
-  const hosts = [{ name: 'pi1', address: '10.0.11.1' }];
-  const parsed = parseProfile({ schemaVersion: 1, name: 'homelab', hosts, certificates: { clients } });
-  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
-  return parsed.profile;
-}
 
 describe('readMemberAccess', () => {
-  const profile = profileOf({ commonName: 'root' });
+  const profile = profileOf();
 
   it('asks them although the records are damaged', async () => {
     const state = await stateWith('root');

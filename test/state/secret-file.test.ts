@@ -20,7 +20,17 @@ it('a file that others may read is refused with the command that changes it', as
   const path = join(folder, 'my file');
   writeFileSync(path, 'a');
   chmodSync(path, 0o640);
-  await expect(readSecretFile(path)).rejects.toMatchObject({ next: [`chmod 600 '${path}'`] });
+  await expect(readSecretFile(path)).rejects.toMatchObject({
+    code: 'bad-input',
+    why: expect.stringContaining('Other users'),
+    next: [`chmod 600 '${path}'`],
+  });
+});
+
+it('an empty file is refused', async () => {
+  const path = join(folder, 'empty');
+  writeFileSync(path, '', { mode: 0o600 });
+  await expect(readSecretFile(path)).rejects.toMatchObject({ why: expect.stringContaining('first line is empty') });
 });
 
 it('a missing file is named if its folder exists', async () => {
@@ -28,6 +38,7 @@ it('a missing file is named if its folder exists', async () => {
   await expect(readSecretFile(path)).rejects.toMatchObject({
     message: `The secret file ${path} cannot be used.`,
     why: 'It is not there.',
+    next: [`ls -l ${path}`],
   });
 });
 

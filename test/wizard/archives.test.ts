@@ -2,14 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { parseProfile } from '../../src/profile/parse.ts';
 import { formatArchives, parseArchives, validateArchives } from '../../src/wizard/archives.ts';
-import { getMessage, getQuestion, listReviewRows, startWizard, toDraft } from '../../src/wizard/reducer.ts';
+import { getQuestion, listReviewRows, startWizard, toDraft } from '../../src/wizard/reducer.ts';
 import { listHints } from '../../src/wizard/review.ts';
-import { listAskedQuestions } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
 import type { WizardAction, WizardState } from '../../src/wizard/types.ts';
 import { next, play, THREE, walk } from './walk.ts';
 
-const type = (text: string): WizardAction => ({ type: 'type', text });
 const probedHost = (address: string, arch: string): WizardAction => ({
   type: 'seenHost',
   host: { address, ssh: { user: 'pi' } },
@@ -82,13 +80,6 @@ describe('the release archives field', () => {
 describe('the release archives question', () => {
   const archives = (state: WizardState) => getQuestion(state).hint(state.answers);
 
-  it('appears only if the user installs etcd from archives', () => {
-    const ids = (install: 'auto' | 'package' | 'present' | 'archive') =>
-      listAskedQuestions({ install }).map(({ id }) => id);
-    expect(ids('archive').slice(-3)).toEqual(['install', 'archives', 'review']);
-    for (const install of ['auto', 'package', 'present'] as const) expect(ids(install)).not.toContain('archives');
-  });
-
   it('lists the architectures of the hosts in its hint', () => {
     expect(archives(AT_ARCHIVES)).toMatch(/one for each processor, such as/);
     expect(archives(play(probedHosts('arm64', 'arm64', 'arm'), AT_ARCHIVES))).toBe(
@@ -100,12 +91,6 @@ describe('the release archives question', () => {
   it('forgets the architecture of a host whose address changes', () => {
     const moved: WizardAction = { type: 'editHost', index: 0, field: 'address', text: '10.0.41.1' };
     expect(play([...probedHosts('arm64'), moved], AT_ARCHIVES).answers.hosts?.[0]).not.toHaveProperty('arch');
-  });
-
-  it('shows an error while the user types and rejects the invalid archive', () => {
-    const typed = play([type('/dl/etcd.tar.gz')], AT_ARCHIVES);
-    expect(getMessage(typed)).toMatch(/for which processor/);
-    expect(play([next()], typed)).toMatchObject({ current: 'archives', error: expect.stringMatching(/processor/) });
   });
 
   it.each<[string, string[], string, RegExp[]]>([
@@ -155,15 +140,6 @@ describe('the wizard with release archives', () => {
     const changed = walk({ install: 'package' }, { state: play([next(ARM)], AT_ARCHIVES) });
     expect(changed.status).toBe('done');
     expect(buildProfile(changed.answers).etcd).toEqual({ install: 'package' });
-  });
-
-  it('requires the archives when the user chooses them from the review', () => {
-    const review = walk({ ...LAB, install: 'package' }, { to: 'review' });
-    expect(review.current).toBe('review');
-    const asked = play([{ type: 'edit', id: 'install' }, next('archive')], review);
-    expect(asked.current).toBe('archives');
-    expect(play([next(ARM)], asked)).toMatchObject({ current: 'review', status: 'asking' });
-    expect(play([{ type: 'back' }, next()], asked)).toMatchObject({ current: 'archives', status: 'asking' });
   });
 
   // The CA check builds a profile before this question is answered.

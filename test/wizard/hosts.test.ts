@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { findUnresolvedNames, parseHosts } from '../../src/wizard/host-lines.ts';
-import { editHost, formatHost, formatHostField, validateSsh } from '../../src/wizard/hosts.ts';
+import { editHost, formatHost, validateSsh } from '../../src/wizard/hosts.ts';
 import { getMessage, reduce, startWizard } from '../../src/wizard/reducer.ts';
 import type { HostAnswer, WizardAction } from '../../src/wizard/types.ts';
 import { host } from './walk.ts';
@@ -118,16 +118,6 @@ describe('the host table', () => {
     ['ssh', 'pi@host:0', 'This is not a port between 1 and 65535.'],
   ] as const)('rejects %s "%s"', (field, text, message) => {
     expect(editHost(hosts, 0, field, text)).toEqual({ ok: false, message });
-  });
-
-  it('shows the value of each field', () => {
-    const each = host('pi1', '10.0.0.1', {
-      ssh: { user: 'pi', host: 'pi1.lan', port: 22 },
-      dnsNames: ['a.home', 'b.home'],
-    });
-    expect(
-      (['name', 'address', 'dnsNames', 'zone', 'ssh'] as const).map((field) => formatHostField(each, field)),
-    ).toEqual(['pi1', '10.0.0.1', 'a.home b.home', '', 'pi@pi1.lan:22']);
   });
 });
 

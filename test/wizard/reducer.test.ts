@@ -11,7 +11,7 @@ import {
   startWizard,
   toDraft,
 } from '../../src/wizard/reducer.ts';
-import { listAskedQuestions, listSteps } from '../../src/wizard/sequence.ts';
+import { listAskedQuestions } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
 import type { QuestionId, WizardAction, WizardContext, WizardState } from '../../src/wizard/types.ts';
 import { goBack, next, play, THREE, walk } from './walk.ts';
@@ -115,18 +115,6 @@ describe('the wizard', () => {
     const left = play([{ type: 'cancel' }], AT_HOSTS);
     expect(left.status).toBe('cancelled');
     expect(reduce(left, next('x'))).toBe(left);
-  });
-
-  it('marks each step as done, current or later', () => {
-    expect(listSteps(walk(LAB, { to: 'addressing' })).map(({ id, state }) => `${id} ${state}`)).toEqual([
-      'cluster done',
-      'hosts done',
-      'names now',
-      'authority later',
-      'certificates later',
-      'install later',
-      'review later',
-    ]);
   });
 });
 

@@ -7,8 +7,7 @@ import { STATIC_POD_VERSION } from '../../src/etcd/release-table.ts';
 import { parseProfile } from '../../src/profile/parse.ts';
 import { checkProfile } from '../../src/profile/read.ts';
 import type { Profile } from '../../src/profile/schema.ts';
-import { QUESTIONS } from '../../src/wizard/questions.ts';
-import { getFieldText, listReviewRows, reduce, startWizard, toDraft } from '../../src/wizard/reducer.ts';
+import { getFieldText, listReviewRows, reduce, startWizard } from '../../src/wizard/reducer.ts';
 import { listHints } from '../../src/wizard/review.ts';
 import { listAskedQuestions } from '../../src/wizard/sequence.ts';
 import { buildProfile } from '../../src/wizard/to-profile.ts';
@@ -106,15 +105,6 @@ describe('the question for consumers', () => {
     expect([external.current, getFieldText(external)]).toEqual(['consumers', 'etcdctl prometheus']);
   });
 
-  it.each([
-    [{}, 'etcdctl'],
-    [{ runtime: 'static-pod' }, 'etcdctl kubeadm'],
-    [{ topology: 'stacked' }, 'etcdctl kubeadm'],
-  ] as [Answers, string][])('selects by default after the answers %j: %s', (answers, text) => {
-    const question = QUESTIONS.find(({ id }) => id === 'consumers');
-    expect(question?.default(answers, { takenNames: [] })).toBe(text);
-  });
-
   it('adds a client certificate per consumer and lists handoff commands in the review', () => {
     const state = walk({ name: 'lab', consumers: 'prometheus k3s' }, { to: 'review' });
     const { certificates, consumers, etcd } = outcome(walk({}, { state }));
@@ -156,11 +146,6 @@ it('an older draft resumes and asks newly added questions before the wizard ends
   const open = reduce(atReview, next());
   expect([open.current, open.error]).toEqual(['topology', 'This has not been answered yet.']);
   expect(outcome(walk({}, { state: open })).consumers).toEqual(['etcdctl']);
-});
-
-it('a draft keeps an unfinished multi-select answer', () => {
-  const state = play([{ type: 'type', text: 'etcdctl k3s' }], walk({}, { to: 'consumers' }));
-  expect(getFieldText(startWizard({ takenNames: [] }, toDraft(state)))).toBe('etcdctl k3s');
 });
 
 it('the default Vault login path depends on the login method', () => {

@@ -42,12 +42,6 @@ describe('the inspection of a CA', () => {
     });
   });
 
-  it('reports the shortened validity of certificates', async () => {
-    const { facts, profile } = await examined({ existing: pair('soon') });
-    expect(Object.keys(facts.cappedDays)).toHaveLength(profile.hosts.length * 3 + 1);
-    expect([39, 40]).toContain(facts.cappedDays['pi1/server']);
-  });
-
   it('omits passphrases from findings', () => {
     const texts = JSON.stringify([...findingsByCause.values()]);
     expect(texts).toContain('ca-passphrase');

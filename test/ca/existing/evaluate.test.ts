@@ -71,7 +71,7 @@ const CASES: Readonly<Record<string, Case>> = {
   'a negative serial number': { serial: Uint8Array.of(0x80, 1), input: { hosts: ['pi1'] } },
 };
 
-it('each CA is judged as in the file', async () => {
+it('each CA has the findings in evaluate.txt', async () => {
   const texts: string[] = [];
   for (const [title, { above, input, ...shape }] of Object.entries(CASES)) {
     const root = above && (await makeCertificate({ name: 'Root', extensions: caExtensions(), ...LONG, ...above }));

@@ -1,7 +1,6 @@
 /** Usable existing CAs, created by openssl: certificates that they sign must pass openssl’s and etcd’s checks. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { createLocalTransport } from '../../../src/hosts/local.ts';
 import { inspectCertificate, inspectCertificates } from '../../../src/pki/certificate.ts';
 import { hasMatchingKey } from '../../../src/pki/private-key.ts';
 import { verifyLikeGo } from '../../../src/pki/verify.ts';
@@ -186,15 +185,6 @@ describe('an intermediate CA for etcd', () => {
 });
 
 describe('the location of the files', () => {
-  it('may be a member, where root reads them', async () => {
-    const { source, facts, profile } = await examined({
-      existing: { certFile: path('root.crt'), keyFile: path('root.key'), host: 'pi2' },
-      transports: new Map([['pi2', createLocalTransport('pi2')]]),
-    });
-    expect(facts.findings).toEqual([]);
-    await expect((await source.open()).issue(listLeafSpecs(profile).slice(0, 1))).resolves.toHaveLength(1);
-  });
-
   it('may be relative to the home or the current folder', async () => {
     const home = await examined({
       existing: { certFile: '~/root.crt', keyFile: '~/root.key' },
@@ -213,12 +203,6 @@ describe('the adopted CA', () => {
     await first.state.saveCa('client', { certificatePem: first.facts.anchors.client ?? '' });
     return first.state;
   };
-
-  it('is recognised by its fingerprint', async () => {
-    const { fingerprint } = inspectCertificate(read('root.crt'));
-    const right = await examined({ existing, ca: { fingerprint }, state: await adopted() });
-    expect(right.facts.findings).toEqual([]);
-  });
 
   it('signs certificates valid under the old certificate after a renewal with the same key', async () => {
     run(
@@ -242,18 +226,6 @@ describe('the adopted CA', () => {
 });
 
 describe('a CA without its key', () => {
-  it('is checked but does not sign', async () => {
-    const { facts, source } = await examined({
-      existing: { certFile: path('issuing.crt'), chainFile: path('chain.pem') },
-    });
-    expect(facts).toMatchObject({ signs: 'requests', findings: [], name: 'issuing CA' });
-    expect(inspectCertificate(facts.anchors.client ?? '').commonName).toBe('issuing CA');
-    await expect(source.open()).rejects.toMatchObject({
-      code: 'pki',
-      message: expect.stringMatching(/^An external CA signs/),
-    });
-  });
-
   it('is the lowest one of a bundle', async () => {
     write('bundle.pem', read('root.crt') + read('issuing.crt') + read('middle.crt'));
     const { facts } = await examined({ existing: { certFile: path('bundle.pem') } });

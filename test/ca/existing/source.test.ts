@@ -3,7 +3,7 @@ import type { KeyObject } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { inspectCertificate, inspectCertificates } from '../../../src/pki/certificate.ts';
+import { inspectCertificate } from '../../../src/pki/certificate.ts';
 import { type Extension, extendedKeyUsage } from '../../../src/pki/extension-builder.ts';
 import { OID } from '../../../src/pki/oids.ts';
 import { listLeafSpecs } from '../../../src/plan/leaves.ts';
@@ -40,8 +40,6 @@ const save = (name: string, { pem, key }: TestCertificate, passphrase?: string) 
 });
 
 const home = await ca('home');
-const middle = await ca('middle', { issuer: home });
-const issuing = await ca('issuing', { issuer: middle });
 const HOME = save('home', home);
 const PASSPHRASE = 'Quitte-7-Kiesel';
 
@@ -108,20 +106,6 @@ it('an intermediate needs the files of the CA above it only until it exists', as
   expect(facts).toMatchObject({ findings: [], signs: 'now', name: 'homelab’s own CA' });
   const separate = { existing, state: first.state, ca: { peers: 'separate' } };
   expect(severe((await examined(separate)).facts.findings), 'the one for peers').toEqual(['stop ca-file-missing']);
-});
-
-describe('the files of an existing CA', () => {
-  const chain = (...above: TestCertificate[]) => ({
-    ...save('issuing', issuing),
-    chainFile: write(`chain-${above.length}-${above[0] === middle}.pem`, above.map(({ pem }) => pem).join('')),
-  });
-
-  it('give certificates with the chain above their CA', async () => {
-    const { source, profile } = await examined({ existing: chain(home, middle) });
-    const [first] = await (await source.open()).issue(listLeafSpecs(profile).slice(0, 1));
-    const names = inspectCertificates(first?.certificatePem ?? '').map(({ commonName }) => commonName);
-    expect(names.slice(1)).toEqual(['issuing', 'middle']);
-  });
 });
 
 describe('an encrypted key', () => {

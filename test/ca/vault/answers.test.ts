@@ -275,7 +275,7 @@ it('a source that was not used can be closed', async () => {
   await expect(close()).resolves.toBeUndefined();
 });
 
-it('each answer has the consequences of the file', async () => {
+it('each response of Vault has the effects in answers.txt', async () => {
   const usual = await show({});
   const texts = [['=== all is well', ...usual, ''].join('\n')];
   for (const [title, each] of Object.entries(CASES))

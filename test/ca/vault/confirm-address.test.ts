@@ -38,9 +38,9 @@ async function ask(
 const [HOME, OTHER] = ['https://vault.home:8200', 'https://other.home:8200'];
 
 it('an address is confirmed once, and again when it or its CA changes', async () => {
-  expect(await ask([[HOME], [HOME], [OTHER], [OTHER, first], [OTHER, first], [OTHER, second]])).toEqual([
+  expect(await ask([[HOME], [HOME], [OTHER], [OTHER, first], [OTHER, first], [OTHER, second], [OTHER]])).toEqual([
     ...[true, false, true],
-    ...[true, false, true],
+    ...[true, false, true, true],
   ]);
 });
 

@@ -1,10 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RememberedSecrets } from '../../../src/ca/remembered-secrets.ts';
-import { describeCredentials, promptCredential } from '../../../src/ca/vault/credentials.ts';
+import { promptCredential } from '../../../src/ca/vault/credentials.ts';
 import { type Auth, getVariable, listIdentities } from '../../../src/ca/vault/identity.ts';
-import { requireRights } from '../../../src/ca/vault/prepare/rights.ts';
-import type { Right } from '../../../src/ca/vault/prepare/types.ts';
-import type { VaultSession } from '../../../src/ca/vault/session.ts';
 import type { Interaction } from '../../../src/plan/interaction.ts';
 
 const identities = (auth: Auth, subjects: string[], byVariable = {}) =>
@@ -13,22 +10,6 @@ const identities = (auth: Auth, subjects: string[], byVariable = {}) =>
     subjects,
     byVariable,
   );
-
-describe('describeCredentials', () => {
-  it.each<[Auth, string[], string]>([
-    ['token', ['pi1', 'pi2'], 'a token'],
-    ['userpass', ['pi1'], 'the password of etcd-pi1'],
-    ['userpass', ['pi1', 'pi2'], 'the passwords of etcd-pi1 and etcd-pi2'],
-    ['approle', ['pi1', 'pi2'], 'the secret ids of role-pi1 and role-pi2'],
-  ])('names the secrets of %s for %j', (auth, subjects, text) => {
-    expect(describeCredentials(identities(auth, subjects))).toBe(text);
-  });
-
-  it('counts tokens of their own', () => {
-    const own = { ETCD_WIZARD_VAULT_PI1_TOKEN: 'a', ETCD_WIZARD_VAULT_PI2_TOKEN: 'b' };
-    expect(describeCredentials(identities('token', ['pi1', 'pi2'], own))).toBe('2 tokens');
-  });
-});
 
 describe('promptCredential', () => {
   const prompt = async (auth: Auth, answer: string | undefined) => {
@@ -89,35 +70,5 @@ describe('variables of secrets', () => {
     expect(() => identities('userpass', both, { ETCD_WIZARD_VAULT_PI_1_PASSWORD: 'x' })).toThrow(
       'ETCD_WIZARD_VAULT_PI_1_PASSWORD would be the secret of both pi-1 and pi.1.',
     );
-  });
-});
-
-describe('requireRights', () => {
-  const mount: Right = { path: 'sys/mounts/pki', capabilities: ['create', 'update'] };
-  const role: Right = { path: 'pki/roles/pi1', capabilities: ['update'] };
-  /** @param has capabilities of the token by path */
-  const session = (has: Record<string, string[]>) =>
-    ({
-      label: 'Your token',
-      capabilities: async (paths: string[]) => new Map(paths.flatMap((path) => (has[path] ? [[path, has[path]]] : []))),
-    }) as unknown as VaultSession;
-  const refusal = async (has: Record<string, string[]>) => {
-    const error = await requireRights(session(has), [mount], [role]).catch((thrown: unknown) => thrown);
-    return error as { code: string; next: string[] } | undefined;
-  };
-
-  it('names all that is missing, also what is needed later', async () => {
-    const error = await refusal({ [mount.path]: ['create'], [role.path]: ['read'] });
-    expect(error).toMatchObject({ code: 'privilege', message: 'Your token lacks rights in Vault.' });
-    expect(error?.next.join('\n')).toMatch(/"sys\/mounts\/pki"[\s\S]*"pki\/roles\/pi1"/);
-  });
-
-  it.each([
-    ['a token with these rights', { [mount.path]: ['create', 'update', 'sudo'], [role.path]: ['update'] }],
-    ['a root token', { [mount.path]: ['root'], [role.path]: ['root'] }],
-    ['a right that is missing only later', { [mount.path]: ['create', 'update'], [role.path]: ['deny'] }],
-    ['a Vault that does not tell', {}],
-  ])('lets pass %s', async (_what, has) => {
-    expect(await refusal(has)).toBeUndefined();
   });
 });

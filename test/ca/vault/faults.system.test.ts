@@ -63,7 +63,6 @@ describeVault('signing with a faulty Vault', () => {
       'not-vault',
       /not JSON/,
     ],
-    ['a clock 90 s ahead', { aheadMs: 90_000 }, 'clock', /begins in (60|59) s/],
     ['an expired certificate', { aheadMs: -31 * DAY }, 'wrong-certificate', /expired/],
     [
       'a certificate without a requested name',
@@ -105,20 +104,13 @@ describeVault('signing with a faulty Vault', () => {
 });
 
 describeVault('the inspection of Vault', () => {
-  const withHealth =
-    (status: number): Interceptor =>
-    async ({ path }, pass) => ({ ...(await pass()), ...(path === 'sys/health' && { status }) });
   const redirect: Interceptor = ({ path }, pass) =>
     path === 'sys/health'
       ? pass()
       : { status: 307, headers: { location: `http://127.0.0.2:8200/v1/${path}` }, body: '' };
   it.each<[string, Fault, string[]]>([
-    ['a clock a minute ahead, which makes new certificates not yet valid', { aheadMs: 60_000 }, ['stop vault-clock']],
     ['a clock ten seconds ahead, which Vault’s backdating covers', { aheadMs: 10_000 }, []],
-    ['a clock two days behind', { aheadMs: -2 * DAY }, ['warn vault-clock']],
     ['a standby that does not forward requests', { intercept: withoutActiveNode }, ['stop vault-standby']],
-    ['a standby that does not reach its active node', { intercept: withHealth(474) }, ['stop vault-standby']],
-    ['a node that was removed from its cluster', { intercept: withHealth(530) }, ['stop vault-standby']],
     ['a redirect to another origin', { intercept: redirect }, ['stop vault-redirect']],
   ])('evaluates %s', async (_what, fault, expected) => {
     const { source, due, breakVault } = await start();

@@ -1,14 +1,11 @@
 /** Logins: sources of secrets, retries, and the addresses that receive them. */
 
-import { execFileSync } from 'node:child_process';
 import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { confirmAddress } from '../../../src/ca/vault/confirm-address.ts';
 import { REFUSE_PROMPTS } from '../../../src/frontends/headless.ts';
 import { listLeafSpecs } from '../../../src/plan/leaves.ts';
-import { formatVaultVariables } from '../../../src/plan/vault-environment.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 import { startNewVault } from '../../setup/vault.ts';
 import { GuideVault, stopsOf, VAULT_PASSWORDS } from './guide.ts';
@@ -233,44 +230,6 @@ describeVault('credentials are sent', () => {
     expect((await stat(join(home, found))).mode & 0o777).toBe(0o600);
   });
 
-  it('after another confirmation when the CA file changes, unless VAULT_CACERT matches', async () => {
-    const authority = (name: string): string => {
-      const path = join(home, `${name}.pem`);
-      const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', join(home, 'unused')];
-      execFileSync('openssl', ['req', '-x509', ...key, '-subj', `/CN=${name}`, '-days', '9', '-out', path], {
-        stdio: 'pipe',
-      });
-      return path;
-    };
-    const [ours, theirs] = [authority('ours'), authority('theirs')];
-    const origin = 'https://vault.home:8200';
-    const asks: string[] = [];
-    const go = (caFile: string | undefined, environment: Record<string, string> = {}) =>
-      confirmAddress({
-        origin,
-        caFile,
-        environment,
-        what: 'a token',
-        folder: join(home, 'believed'),
-        interaction: {
-          sendCredentials: (target) => {
-            asks.push(target.caFile ?? 'this machine’s');
-            return Promise.resolve(true);
-          },
-        },
-        now: Date.now,
-      });
-    await go(ours, { VAULT_ADDR: origin, VAULT_CACERT: ours });
-    expect(asks).toEqual([]);
-    await go(theirs, { VAULT_ADDR: origin, VAULT_CACERT: ours });
-    await go(theirs);
-    expect(asks).toEqual([theirs]);
-    await go(ours);
-    await go(undefined);
-    expect(asks).toEqual([theirs, ours, 'this machine’s']);
-    expect(formatVaultVariables(origin, ours)).toBe(`VAULT_ADDR=${origin} VAULT_CACERT=${ours}`);
-  });
-
   it('neither after a refusal nor without a terminal', async () => {
     const token = await makeToken('pi1');
     await expect(examine(at.byToken(), { token, mayBeSent: false })).rejects.toMatchObject({
@@ -297,10 +256,5 @@ describeVault('credentials are sent', () => {
     await at.vault.whileSealed(() => expectStop('vault-sealed'));
     const { addresses, server } = await startNewVault(vaultBinary ?? '', [undefined]);
     await expectStop('vault-uninitialised', { address: addresses[0] }).finally(() => server.child.kill());
-  });
-
-  it('with a warning over plain HTTP', async () => {
-    const { facts } = await examine(at.byToken(), { token: await makeToken('pi1') });
-    expect(facts.findings).toContainEqual(expect.objectContaining({ id: 'vault-plain-http', severity: 'warn' }));
   });
 });

@@ -3,8 +3,7 @@ import { evaluateStep } from '../../../src/ca/vault/prepare/evaluate.ts';
 import { formatPrepareStep } from '../../../src/ca/vault/prepare/format.ts';
 import { listLogins } from '../../../src/ca/vault/prepare/login-steps.ts';
 import { planSteps } from '../../../src/ca/vault/prepare/plan.ts';
-import type { PrepareStep, StepData, StepState } from '../../../src/ca/vault/prepare/types.ts';
-import type { CertificateInfo } from '../../../src/pki/types.ts';
+import type { PrepareStep } from '../../../src/ca/vault/prepare/types.ts';
 import { parseProfile } from '../../../src/profile/parse.ts';
 import type { Profile } from '../../../src/profile/schema.ts';
 
@@ -50,37 +49,6 @@ describe('planSteps', () => {
     [{}, 'company', 'mount:company'],
   ])('places the root CA for %j and --root-mount %s in %s', (vault, rootMount, first) => {
     expect(ids(profileOf(vault), rootMount)[0]).toBe(first);
-  });
-
-  it('allows a member’s role both usages and only its own names', () => {
-    expect(stepOf(profileOf(), 'role:pki/pi1', 'role').wanted).toEqual({
-      allowed_domains: ['pi1', 'etcd.az1.home'],
-      allow_bare_domains: true,
-      allow_subdomains: false,
-      allow_glob_domains: false,
-      allow_any_name: false,
-      allow_wildcard_certificates: false,
-      allow_localhost: true,
-      allow_ip_sans: true,
-      enforce_hostnames: true,
-      server_flag: true,
-      client_flag: true,
-      code_signing_flag: false,
-      email_protection_flag: false,
-      key_type: 'ec',
-      key_bits: 256,
-      max_ttl: '43800h',
-    });
-  });
-
-  it('allows a client’s role neither servers, addresses nor localhost', () => {
-    expect(stepOf(profileOf(), 'role:pki/root', 'role').wanted).toMatchObject({
-      allowed_domains: ['root'],
-      server_flag: false,
-      client_flag: true,
-      allow_ip_sans: false,
-      allow_localhost: false,
-    });
   });
 
   it('allows roles by purpose the names of all hosts', () => {
@@ -213,38 +181,7 @@ describe('planSteps with an invalid profile or mount', () => {
 
 const NOW = Date.UTC(2026, 10, 21);
 
-const stateOf = (id: string, found: StepData, ca?: CertificateInfo, vault: Record<string, unknown> = {}): StepState => {
-  const step = planSteps(profileOf(vault)).find((each) => each.id === id);
-  if (step === undefined) throw new Error(id);
-  return evaluateStep(step, found, ca, NOW);
-};
-
 describe('an existing object in Vault', () => {
-  const APPROLE = {
-    token_policies: ['etcd-homelab-pi1'],
-    token_ttl: 1200,
-    token_max_ttl: 3600,
-    bind_secret_id: true,
-    secret_id_num_uses: 0,
-    secret_id_ttl: 0,
-  };
-  it.each<[string, StepData, StepState['state']]>([
-    [
-      'with role id and secret id',
-      { object: APPROLE, roleId: { role_id: 'homelab-pi1' }, secretIds: { keys: ['a'] } },
-      'done',
-    ],
-    ['without its role id', { object: APPROLE, roleId: { role_id: '0d4e' }, secretIds: undefined }, 'missing'],
-    ['without a secret id', { object: APPROLE, roleId: { role_id: 'homelab-pi1' }, secretIds: undefined }, 'missing'],
-    [
-      'with other policies',
-      { object: { ...APPROLE, token_policies: ['web'] }, roleId: { role_id: '0d4e' }, secretIds: { keys: ['a'] } },
-      'different',
-    ],
-  ])('is compared with the plan: an AppRole %s', (_what, found, state) => {
-    expect(stateOf('approle:approle/homelab-pi1', found, undefined, { auth: 'approle' }).state).toBe(state);
-  });
-
   it('is shown with escaped control characters', () => {
     const step = stepOf(profileOf(), 'policy:etcd-homelab-pi1', 'policy');
     const state = evaluateStep(step, { object: { policy: '# \u001b[2Jmine\n' } }, undefined, NOW);

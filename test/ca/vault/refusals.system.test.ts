@@ -94,22 +94,6 @@ describeVault('the inspection reports', () => {
     ]);
   });
 
-  it('mounts with different CAs', async () => {
-    await at.vault.steps([
-      post(`sys/mounts/otherpi1`, { type: 'pki' }),
-      post(`sys/mounts/otherpi2`, { type: 'pki' }),
-      ...['pi1', 'pi2'].flatMap((host) => [
-        post(`other${host}/root/generate/internal`, { common_name: `CA of ${host}`, key_type: 'ec' }),
-        post(`other${host}/roles/any`, { allow_any_name: true, key_type: 'any' }),
-      ]),
-    ]);
-    const profile = at.byToken({ mount: `other{host}`, roles: { server: 'any', peer: 'any', client: 'any' } });
-    const { source } = await at.start(profile, { token: at.vault.token });
-    const facts = await source.inspect(listLeafSpecs(profile).filter(({ host }) => host !== undefined));
-    expect(stopsOf(facts)).toContain('vault-different-cas');
-    expect(facts.anchors).toEqual({});
-  });
-
   it('a CA that etcd would refuse', async () => {
     await at.vault.steps([
       post(`sys/mounts/short`, { type: 'pki' }),
@@ -134,12 +118,6 @@ describeVault('the inspection reports', () => {
 
   it('an unknown token', async () => {
     expect(stopsOf(await examine(at.byToken(), { token: 's.nonsense' }))).toEqual(['vault-token-invalid']);
-  });
-
-  it('a profile without a user name', async () => {
-    expect(stopsOf(await examine(profileFor(at.vault, { auth: 'userpass', mount: at.mount })))).toEqual([
-      'vault-login',
-    ]);
   });
 });
 

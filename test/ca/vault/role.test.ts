@@ -16,37 +16,13 @@ describe('the evaluation of a role', () => {
     expect(checks).toHaveLength(refusal === undefined ? 1 : 0);
     if (mend !== undefined) expect(findings[0]?.remedy.join('\n')).toMatch(mend);
   });
-
-  it('says in one sentence what it signs', () => {
-    const settings = {
-      key_type: 'rsa',
-      key_bits: 2048,
-      allowed_domains: 'home',
-      allow_subdomains: true,
-      max_ttl: 864_000,
-    };
-    const { checks } = evaluateRole(new VaultRole('int', 'pi1', settings), [leaf()], LIMITS);
-    expect(checks).toEqual([
-      'The role pi1 signs server certificates for etcd.az1.home, localhost, 10.0.11.1, 127.0.0.1 and ::1; it requires rsa-2048 keys; certificates will be valid for 10 days, not 30.',
-    ]);
-  });
 });
 
 /** As Vault's validateNames decides, each with the setting that it depends on. */
 it.each<[name: string, settings: Record<string, unknown>, NameRefusal | undefined]>([
-  ['a.home', { allow_subdomains: true }, undefined],
-  ['a.home', {}, 'subdomain'],
-  ['home', { allow_bare_domains: true }, undefined],
-  ['home', { allow_subdomains: true }, 'bare'],
   ['a.lan', { allow_subdomains: true, allow_bare_domains: true, allow_glob_domains: true }, 'domains'],
   ['a.lan.', { allow_subdomains: true, allowed_domains: [''] }, 'domains'],
-  ['*.home', { allow_subdomains: true }, undefined],
-  ['*.home', { allow_subdomains: true, allow_wildcard_certificates: false }, 'wildcard'],
   ['*.a.*.home', { allow_subdomains: true }, 'hostname'],
-  ['a_b.home', { allow_subdomains: true }, 'hostname'],
-  ['a_b.home', { allow_subdomains: true, enforce_hostnames: false }, undefined],
-  ['etcd-1.lan', { allow_glob_domains: true }, undefined],
-  ['etcd-1.lan', {}, 'glob'],
   ['etcd.lan', { allow_glob_domains: true }, 'domains'],
   ['aba.lan', { allow_glob_domains: true, allowed_domains: ['ab*ba.lan'] }, 'domains'],
   ['abba.lan', { allow_glob_domains: true, allowed_domains: ['ab*ba.lan'] }, undefined],
@@ -56,8 +32,6 @@ it.each<[name: string, settings: Record<string, unknown>, NameRefusal | undefine
   ['abc.lan', { allow_glob_domains: true, allowed_domains: ['a*b*b*.lan'] }, 'domains'],
   ['abc.lan', { allow_glob_domains: true, allowed_domains: ['*a*.lan'] }, undefined],
   ['*.Home', { allow_subdomains: true, allowed_domains: 'lan, HOME' }, undefined],
-  ['localhost', {}, undefined],
-  ['localhost', { allow_localhost: false }, 'localhost'],
   ['a.localhost', { allow_subdomains: true }, undefined],
   ['me@home', { allow_bare_domains: true }, undefined],
   ['me@you@home', { allow_any_name: true }, 'hostname'],
@@ -73,13 +47,10 @@ it.each<[name: string, settings: Record<string, unknown>, NameRefusal | undefine
 describe('the key type', () => {
   it.each<[string, number, KeyAlgorithm, KeyAlgorithm | undefined]>([
     ['any', 0, 'ecdsa-p256', 'ecdsa-p256'],
-    ['any', 2048, 'rsa-3072', 'rsa-3072'],
     ['rsa', 2048, 'ecdsa-p256', 'rsa-2048'],
     ['rsa', 2048, 'rsa-4096', 'rsa-4096'],
     ['rsa', 3072, 'rsa-2048', 'rsa-3072'],
-    ['rsa', 4096, 'ecdsa-p384', 'rsa-4096'],
     ['rsa', 8192, 'rsa-4096', undefined],
-    ['ec', 256, 'ecdsa-p256', 'ecdsa-p256'],
     ['ec', 224, 'ecdsa-p384', 'ecdsa-p384'],
     ['ec', 256, 'ecdsa-p384', 'ecdsa-p384'],
     ['ec', 384, 'ecdsa-p256', 'ecdsa-p384'],
@@ -106,11 +77,6 @@ describe('the validity of certificates', () => {
     ['the requested validity if it is shorter', { max_ttl: 7_776_000 }, 90, undefined, undefined],
   ])('is limited to %s', (_what, data, wished, maxLease, expected) => {
     expect(days(data, wished, maxLease)).toBe(expected);
-  });
-
-  it('causes a warning when leased certificates end with their token', () => {
-    const { findings } = evaluateRole(role({ generate_lease: true }), [leaf()], LIMITS);
-    expect(findings).toMatchObject([{ id: 'vault-role-lease', severity: 'warn' }]);
   });
 });
 

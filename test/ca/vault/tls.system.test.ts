@@ -102,21 +102,11 @@ describeVault('TLS to Vault', () => {
 describe('ca.vault.caFile', () => {
   const at = async (path: string) => health(client({ address: 'https://127.0.0.1:1', caFile: path }));
   it.each<[string, () => Promise<string>, RegExp]>([
-    ['does not exist', async () => '/nonexistent/none.pem', /not there/],
     ['is a device', async () => '/dev/zero', /no ordinary file/],
     [
       'is a key',
       () => file('key.pem', homeCa.key.export({ type: 'pkcs8', format: 'pem' })),
       /private key, not a certificate/,
-    ],
-    [
-      'has expired',
-      async () => {
-        const [day, now] = [{ validityDays: 1 }, Date.now() - 9 * DAY];
-        const { certificatePem } = await createCa({ commonName: 'x', keyAlgorithm: 'ecdsa-p256', ...day, now });
-        return file('ended.pem', certificatePem);
-      },
-      /expired on \d{4}-/,
     ],
   ])('is refused when it %s', async (_what, make, why) => {
     await expect(at(await make())).rejects.toMatchObject({

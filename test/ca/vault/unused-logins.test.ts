@@ -1,19 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { listLoginRemovals } from '../../../src/ca/vault/unused-logins.ts';
-import { parseProfile } from '../../../src/profile/parse.ts';
-import type { Profile } from '../../../src/profile/schema.ts';
+import { profileFor } from './under-test.ts';
 
-function profileOf(vault: Record<string, unknown>): Profile {
-  const parsed = parseProfile({
-    schemaVersion: 1,
-    name: 'homelab',
-    hosts: ['pi1', 'pi2'].map((name, index) => ({ name, address: `10.0.11.${index + 1}` })),
-    ca: { source: 'vault', vault: { address: 'https://vault.home:8200', mount: 'pki', roles, ...vault } },
-  });
-  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
-  return parsed.profile;
-}
 const roles = { server: 'etcd', peer: 'etcd', client: 'etcd' };
+const profileOf = (vault: object) => profileFor({ address: 'https://vault.home:8200' }, { roles, ...vault });
 const perHost = { auth: 'approle', roleId: 'homelab-{host}' };
 
 describe('listLoginRemovals', () => {

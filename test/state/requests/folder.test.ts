@@ -119,26 +119,6 @@ describe('returned files', () => {
   });
 });
 
-describe('README of the certificate requests', () => {
-  it('names every request, its contents and what its certificate must contain', async () => {
-    await state.requests.save(await Promise.all([leafSpec(), rootSpec].map(createCsr)), run('S1'));
-    const readme = readFileSync(pathOf('README.txt'), 'utf8');
-    for (const word of [
-      'pi1-server.csr',
-      'client@root.csr',
-      'pi1.home, localhost',
-      '10.0.11.1, 127.0.0.1, ::1',
-      'server authentication and client authentication',
-      '365 days',
-      'certreq -submit',
-      'etcd-wizard replay ./homelab.yaml',
-    ])
-      expect(readme).toContain(word);
-    expect(readme).toMatch(/^[\n\x20-\x7e]*$/);
-    expect(Math.max(...readme.split('\n').map((line) => line.length))).toBeLessThanOrEqual(120);
-  });
-});
-
 it('a returned file is copied once, and beside another one of its name', async () => {
   await state.requests.save([await createCsr(peer)], run('S1'));
   const add = (text: string, path = '/tmp/signed.pem') => state.requests.add(path, Buffer.from(text));

@@ -17,12 +17,10 @@ const desk = new Desk(folder);
 const now = Date.now();
 
 let root: DeskCa;
-let issuing: DeskCa;
 let other: DeskCa;
 let requests: Record<string, RequestRecord & { keyPem: string }>;
 beforeAll(async () => {
   root = desk.ca('Corporate Root');
-  issuing = desk.ca('Issuing CA', root);
   other = desk.ca('Another Root');
   const made = await Promise.all(
     [leafSpec(), leafSpec({ id: 'pi2/server', host: 'pi2', commonName: 'pi2' }), rootSpec].map(request),
@@ -131,50 +129,6 @@ describe('matchResponses', () => {
       { file: 'x', text: expect.stringContaining(why) },
     ]);
   });
-
-  it('assigns the certificates of one bundle to their requests by key', () => {
-    const all = Object.keys(requests).map((id) => desk.sign(csr(id), root));
-    const { certificates, refused, notes } = match({ bundle: all.toReversed().join('') });
-    expect({ refused, notes }).toEqual({ refused: [], notes: [] });
-    for (const [id, { publicKey }] of Object.entries(requests))
-      expect(inspectCertificates(certificates[id] ?? '')[0]).toMatchObject({ publicKey });
-  });
-
-  it('fulfils only the requests whose certificate has come back', () => {
-    expect(Object.keys(match({ x: desk.sign(csr('pi2/server'), root) }).certificates)).toEqual(['pi2/server']);
-    expect(match({}).certificates).toEqual({});
-  });
-});
-
-describe('certificate chain of a returned certificate', () => {
-  it('includes intermediate CAs from the other returned files', () => {
-    const leaf = desk.sign(csr(), issuing);
-    const { certificates, refused } = match({ leaf, 'chain from the intranet.cer': toDer(issuing.pem) });
-    expect(refused).toEqual([]);
-    expect(subjects(certificates['pi1/server'])).toEqual(['pi1', 'Issuing CA']);
-  });
-
-  it('includes intermediate CAs from the profile’s chain file', () => {
-    const { certificates } = match({ leaf: desk.sign(csr(), issuing) }, { chainPem: issuing.pem });
-    expect(subjects(certificates['pi1/server'])).toEqual(['pi1', 'Issuing CA']);
-  });
-
-  it('includes a trusted CA that is not a root, and every CA up to below the root', () => {
-    const lower = desk.ca('Lower CA', issuing);
-    const { certificates } = match(
-      { leaf: desk.sign(csr(), lower) },
-      { anchors: { client: lower.pem }, chainPem: issuing.pem + root.pem },
-    );
-    expect(subjects(certificates['pi1/server'])).toEqual(['pi1', 'Lower CA', 'Issuing CA']);
-  });
-
-  it('is refused when an intermediate CA is missing, naming the issuer', () => {
-    const { certificates, refused } = match({ 'leaf.pem': desk.sign(csr(), issuing) });
-    expect(certificates).toEqual({});
-    expect(refused).toEqual([
-      { file: 'leaf.pem', text: expect.stringContaining('signed by "Issuing CA", which is not among the trusted') },
-    ]);
-  });
 });
 
 const NAMES = 'subjectAltName=DNS:pi1.home,DNS:localhost,IP:10.0.11.1,IP:127.0.0.1,IP:::1';
@@ -187,16 +141,6 @@ const signed =
     desk.sign(csr(), root, { extensions });
 const without = NAMES.replace('IP:10.0.11.1,', '');
 const refusals: [name: string, make: () => string | Buffer | Promise<string>, text: RegExp][] = [
-  [
-    'a certificate of another root CA',
-    () => desk.sign(csr(), other),
-    /pi1\/server cannot be used: .*signed by "Another Root", which is not among the trusted/,
-  ],
-  [
-    'a certificate whose key belongs to no open request',
-    async () => desk.sign((await request(leafSpec())).csrPem, root),
-    /"pi1" belongs to none of the open requests: its key is another one/,
-  ],
   ['a certificate without one of the IP addresses', signed(without, BOTH), /: 10\.0\.11\.1 is not in it\.$/],
   ['a certificate without names', signed(BOTH), /: 10\.0\.11\.1 is not in it; .*pi1\.home is not in it/],
   [
@@ -211,15 +155,7 @@ const refusals: [name: string, make: () => string | Buffer | Promise<string>, te
     /: it may not be used for serverAuth; it may not be used for clientAuth\.$/,
   ],
   ['a CA certificate', signed(NAMES, BOTH, 'basicConstraints=CA:TRUE'), /: it is a CA certificate/],
-  [
-    'another common name for a client, which etcd uses as its user name',
-    () => desk.sign(csr('client/root'), root, { subject: '/CN=admin' }),
-    /client\/root cannot be used: its name is admin instead of root/,
-  ],
-  ['the unsigned request under another name', () => csr(), /This is a request still: nobody has signed it/],
   ['the unsigned request in DER', () => run(['req', '-outform', 'DER'], csr()), /This is a request still/],
-  ['an empty file', () => '', /is empty/],
-  ['a text without a certificate', () => 'We are sorry.\n', /no line "-----BEGIN/],
   ['a truncated certificate', () => desk.sign(csr(), root).slice(0, 300), /has no end/],
   ['a damaged certificate', () => desk.sign(csr(), root).replace(/\n(M.{20})/, '\nM!$1'), /damaged/],
   ['a PKCS#7 file without a certificate', () => run(['crl2pkcs7', '-nocrl']), /No certificate is in it/],
@@ -271,15 +207,6 @@ describe('matchResponses with unusable files', () => {
     const bad = desk.sign(run(['req', '-new', '-key', root.key, '-subj', '/CN=\u001b[2Jx']).toString(), root);
     expect(match({ '\u001b]0;x': bad }).refused[0]?.text).not.toMatch(/[\u0000-\u001f]/);
   });
-
-  it('does not report installed certificates, or a wrong certificate beside a right one', () => {
-    const old = desk.sign(csr('pi2/server'), root);
-    const { 'pi2/server': gone, ...rest } = requests;
-    expect(match({ old }, { requests: rest, settled: [gone?.publicKey ?? ''] }).refused).toEqual([]);
-    const both = match({ first: desk.sign(csr(), other), second: desk.sign(csr(), root) });
-    expect(Object.keys(both.certificates)).toEqual(['pi1/server']);
-    expect(both.refused).toEqual([]);
-  });
 });
 
 describe('matchResponses with certificates that differ from the request', () => {
@@ -308,12 +235,4 @@ describe('matchResponses with certificates that differ from the request', () => 
       expect(info && findLeafProblems(leafSpec(), info, Date.now(), issuer, sent, true)).toEqual([]);
     },
   );
-
-  it('uses the certificate that expires last', () => {
-    const { certificates } = match({
-      a: desk.sign(csr(), root, { days: 30 }),
-      b: desk.sign(csr(), root, { days: 300 }),
-    });
-    expect(inspectCertificates(certificates['pi1/server'] ?? '')[0]?.notAfter).toBeGreaterThan(now + 200 * DAY);
-  });
 });

@@ -167,7 +167,7 @@ const CASES: Readonly<Record<string, [files: Files, changes?: Partial<MatchInput
   'an empty file': [{ x: '' }],
 };
 
-it('returned files are judged as in the file', async () => {
+it('returned files are accepted or refused as in match.txt', async () => {
   const texts = Object.entries(CASES).map(([title, [files, changes]]) => {
     const { certificates, used, refused, notes } = matchResponses({
       requests,
