@@ -1,8 +1,7 @@
 /** A run that waits for what an external CA sends back. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { makeRequests } from '../../src/engine/apply/requests.ts';
 import { waitForCertificates } from '../../src/engine/await-certificates.ts';
 import { type ApplyContext, REPLAY } from '../../src/engine/options.ts';
@@ -13,15 +12,15 @@ import type { RunEvent } from '../../src/plan/events.ts';
 import type { ActionOf } from '../../src/plan/types.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { profileOf } from '../etcd/fixtures.ts';
+import { createFolderPerTest, folder } from '../hosts/shells.ts';
 import { caExtensions, DAY, makeCertificate, rootSpec, type TestCertificate } from '../pki/certificates.ts';
 
 const NOW = Date.now();
 const dates = { notBefore: NOW - DAY, notAfter: NOW + 365 * DAY };
-let folder: string;
+createFolderPerTest();
 let state: ClusterState;
 let ca: TestCertificate;
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'waiting-'));
   state = new ClusterState(join(folder, 'state'), 'homelab');
   ca = await makeCertificate({ name: 'Corporate Root', extensions: caExtensions(), ...dates });
   await state.saveCa('client', { certificatePem: ca.pem });
@@ -37,7 +36,6 @@ beforeEach(async () => {
   const request = { id: 'request:controller', host: 'controller', kind: 'request', leaves: [rootSpec] };
   await makeRequests(context, request as ActionOf<'request'>);
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 async function sign(): Promise<string> {
   const { publicKey = '' } = (await state.read()).requests?.['client/root'] ?? {};

@@ -1,13 +1,10 @@
-/** What a host that would not start its member at the next boot makes of a run. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { verifyBoot } from '../../src/engine/verify/boot.ts';
 import { SNAPSHOTS } from '../../src/etcd/host-timers.ts';
 import type { Transport } from '../../src/hosts/transport.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { profileOf } from '../etcd/fixtures.ts';
+import { createFolderPerTest, folder } from '../hosts/shells.ts';
 import { JOBS } from '../plan/fixtures.ts';
 import { fakeTransport } from '../support/fake-transport.ts';
 
@@ -16,6 +13,8 @@ const jobs = JOBS.filter(({ timer }) => timer === SNAPSHOTS).flatMap((job) => [
   job,
   { ...job, timer: { ...SNAPSHOTS, unit: 'other' } },
 ]);
+
+createFolderPerTest();
 
 interface Host {
   init?: 'systemd' | 'openrc';
@@ -28,8 +27,6 @@ interface Host {
 
 /** @returns what was asked, and the error */
 async function verify({ init, privilege = 'sudo', prints = '', former }: Host, profile: Record<string, unknown> = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'boot-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const state = new ClusterState(folder, 'homelab');
   if (former) await state.saveAdopted({ pi2: { service: former, settings: {} } }, 0);
   const asked: string[] = [];

@@ -8,6 +8,7 @@ import { profileOf } from '../etcd/fixtures.ts';
 import { TestCluster } from '../health/cluster.ts';
 import { findEtcd } from '../setup/etcd.ts';
 import { sleep } from '../setup/process.ts';
+import { listHosts } from './test-hosts.ts';
 
 const signal = new AbortController().signal;
 const binary = (await findEtcd('3.5'))?.etcd;
@@ -17,12 +18,7 @@ describe.skipIf(binary === undefined)('verifyRun', () => {
   let profile: Profile;
   beforeAll(async () => {
     cluster = await TestCluster.create(binary ?? '');
-    const hosts = cluster.members.map(({ name, address, clientPort, peerPort }) => ({
-      name,
-      address,
-      clientPort,
-      peerPort,
-    }));
+    const hosts = listHosts(cluster);
     profile = profileOf({ hosts, addressing: 'ip' });
   });
   afterAll(() => cluster?.remove());

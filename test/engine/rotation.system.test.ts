@@ -1,8 +1,4 @@
-/** What the state folder keeps when a phase begins, also after runs that were cut off or overtaken. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { type Operation, REPLAY } from '../../src/engine/options.ts';
 import { verifyPhase } from '../../src/engine/verify/rotation.ts';
 import { beginPhase, getNextStep, type RotationStep } from '../../src/features/certs/rotate-ca/phases.ts';
@@ -11,6 +7,7 @@ import type { IssuedLeaf } from '../../src/pki/types.ts';
 import type { Rotation } from '../../src/plan/controller-state.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
 import { profileOf } from '../etcd/fixtures.ts';
+import { createFolderPerTest, folder } from '../hosts/shells.ts';
 
 /** No member knows the new CA yet. */
 vi.mock('../../src/health/wait.ts', () => ({
@@ -18,11 +15,7 @@ vi.mock('../../src/health/wait.ts', () => ({
   withLinks: async () => [{ endpoint: { name: 'pi1' }, tls: 'refused-by-them' }],
 }));
 
-let folder: string;
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'etcd-wizard-rotation-'));
-});
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+createFolderPerTest();
 
 const pem = (label: string, text: string) =>
   `-----BEGIN ${label}-----\n${Buffer.from(text).toString('base64')}\n-----END ${label}-----\n`;

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
 import { type Reading, readUntilStable } from '../../src/engine/planner.ts';
 import { planCluster } from '../../src/plan/plan.ts';
+import { changed } from '../features/plans.ts';
 import { factsOf, healthyWorld, newWorld, on, packageDefault, stopsOf, type World } from '../plan/fixtures.ts';
 
 const DATA = '/var/lib/etcd/homelab';
@@ -22,11 +23,6 @@ async function settle(...worlds: World[]): Promise<{ reading: Reading; readings:
   await vi.runAllTimersAsync();
   return { reading: await settled, readings };
 }
-
-const changed = (world: World, ...changes: Change[]): World => {
-  for (const change of changes) change(world);
-  return world;
-};
 
 const setService = (facts: HostFacts, active: string) => Object.assign(facts.services.etcd ?? {}, { active });
 const loseData = (facts: HostFacts) =>

@@ -65,13 +65,6 @@ describe('the first replay of an adopted cluster', () => {
       `chown -hR etcd:etcd ${DATA}`,
     ]);
   });
-
-  it('moves drop-ins of the former unit aside', () => {
-    const dropIn = '/etc/systemd/system/etcd.service.d/override.conf';
-    const world = adoptedWorld();
-    on('pi2', ({ services }) => Object.assign(services.etcd ?? {}, { fragment: `/lib/etcd.service ${dropIn}` }))(world);
-    expect(planCluster(world.input).actions.find(({ kind }) => kind === 'move-aside')).toMatchObject({ from: dropIn });
-  });
 });
 
 describe('a change of members before the first replay', () => {

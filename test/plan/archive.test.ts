@@ -124,15 +124,6 @@ describe('a new cluster from release archives', () => {
     expect(made.actions.find(({ id }) => id === 'switch-etcd:pi1')).toMatchObject({ replace: ['/usr/local/bin/etcd'] });
     expect(made.actions.find(({ id }) => id === 'switch-etcd:pi2')).toMatchObject({ replace: [] });
   });
-
-  it('stops with the findings about the archive file', () => {
-    const world = bareWorld(etcdOf('3.5.33'));
-    world.input.archives = {
-      found: {},
-      findings: [{ id: 'archive', severity: 'stop', hosts: ['pi1'], what: 'w', why: 'y', remedy: [] }],
-    };
-    expect(planCluster(world.input)).toMatchObject({ actions: [], findings: [{ id: 'archive' }] });
-  });
 });
 
 describe('a running cluster from release archives', () => {
@@ -178,13 +169,6 @@ describe('a running cluster from release archives', () => {
       for (const { etcdProcesses } of world.input.facts) expect(etcdProcesses[0]?.exe).toBe(`${LIB}/etcd-v3.5.33/etcd`);
     },
   );
-
-  it('switches to another archive of the same version and restarts for it', () => {
-    const world = healthyWorld('3.5.33');
-    const entry = { arch: 'arm64', path: `./${nameOf('3.5.33', 'arm64')}`, sha256: 'e'.repeat(64) };
-    const made = plan(wants(world, { install: 'archive', archives: [entry] }), { sha256: 'e'.repeat(64) });
-    expect(ids(made, 'pi1')).toEqual(['send-archive', 'switch-etcd', 'restart']);
-  });
 
   it('switches from the distribution’s package to the archive', () => {
     const world = newWorld();

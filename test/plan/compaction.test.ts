@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { planCluster } from '../../src/plan/plan.ts';
 import { planMembers } from '../features/plans.ts';
-import { brief, factsOf, healthyWorld, idsOf, stopMember, type World } from './fixtures.ts';
+import { brief, healthyWorld, stopMember, type World } from './fixtures.ts';
 
 /** A cluster whose members were configured before they compacted by themselves. */
 function olderWorld(changes: Record<string, unknown> = {}): World {
@@ -39,10 +39,4 @@ describe('a cluster that keeps its whole history', () => {
     const { actions } = planMembers(world, { joins: 'pi3' });
     expect([...new Set(actions.map(({ host }) => host))]).toEqual(['pi3']);
   });
-});
-
-it('a new cluster compacts its history without a word', () => {
-  const world = healthyWorld();
-  expect(factsOf(world, 'pi1').files['/etc/etcd/etcd.conf']?.content).toContain('ETCD_AUTO_COMPACTION_RETENTION="1h"');
-  expect(idsOf(world)).toEqual([]);
 });

@@ -38,6 +38,10 @@ const signed = (): Plan => {
   const world = newWorld({ ca });
   run(world);
   sign(world, requestIds(world));
+  run(world);
+  world.input.allowed = { renews: 'all' };
+  run(world);
+  sign(world, requestIds(world));
   return planOf(world);
 };
 
@@ -76,7 +80,7 @@ export const DETAILS: Readonly<Record<string, [host: string, make: () => Plan]>>
     },
   ],
   'a revoked certificate': ['pi2', () => changed(healthyWorld(), (world) => revoke(world, 'root'))],
-  'certificates that came back from another CA': ['pi2', signed],
+  'a renewal that an external CA has signed': ['pi2', signed],
   'a new CA, trusted': ['pi2', () => rotate('trust')],
   'a new CA alone': ['pi2', () => rotate('removal')],
 };

@@ -3,15 +3,11 @@ import { expect, it } from 'vitest';
 import { stop } from '../../src/plan/finding.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { planMembers } from '../features/plans.ts';
+import { changed, planMembers } from '../features/plans.ts';
 import { factsOf, fakeCa, healthyWorld, newWorld, observe, on, stopMember, stopsOf, type World } from './fixtures.ts';
 import { adoptedWorld, podWorld } from './worlds.ts';
 
-const change = (world: World, ...changes: ((world: World) => unknown)[]): World => {
-  for (const each of changes) each(world);
-  return world;
-};
-const plan = (...given: Parameters<typeof change>) => planCluster(change(...given).input);
+const plan = (...given: Parameters<typeof changed>) => planCluster(changed(...given).input);
 
 const loseKeys = ({ input: { state } }: World) => {
   for (const anchor of ['client', 'peer'] as const)
@@ -68,7 +64,7 @@ it.each<[string, ids: string, () => Plan]>([
     'member-change former-host-off members-off',
     () =>
       planMembers(
-        change(healthyWorld(), ({ input }) => input.profile.hosts.splice(1)),
+        changed(healthyWorld(), ({ input }) => input.profile.hosts.splice(1)),
         { ...LEAVES, retires, skipped: ['pi2'] },
       ),
   ],
@@ -81,7 +77,7 @@ it.each<[string, ids: string, () => Plan]>([
     'a change of members on a faulty release that was there before',
     'release-breaks-members',
     () =>
-      planMembers(change(healthyWorld({ etcd: { install: 'present' } }), lose, runRelease('3.6.2')), {
+      planMembers(changed(healthyWorld({ etcd: { install: 'present' } }), lose, runRelease('3.6.2')), {
         ...LEAVES,
         joins: 'pi3',
       }),

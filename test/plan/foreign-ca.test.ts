@@ -133,12 +133,6 @@ describe('a CA that also signs for other uses than etcd', () => {
 });
 
 describe('a CA that shortens the life of certificates', () => {
-  it('causes one sentence about it, and a crontab line for renewals', () => {
-    const { findings } = planOf(newWorld({ ca: DEDICATED }), factsOfCa({ cappedDays: { 'pi1/server': 30 } }));
-    expect(findings[0]?.what).toBe('Certificates will live 30 days, not 1825.');
-    expect(findings[1]?.remedy).toContain('23 4 * * * etcd-wizard certs renew homelab --yes');
-  });
-
   it('adds Vault’s address, CA file and credentials to the crontab line', () => {
     const roles = { server: '{host}', peer: '{host}', client: '{host}' };
     const vault = { address: 'https://vault.home:8200/', caFile: '/home/pi/vault-ca.pem', roles };

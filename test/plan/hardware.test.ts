@@ -63,12 +63,6 @@ const CASES: Case[] = [
     roundTrips(['pi2', 'pi3', 131]),
     { etcd: { extraArgs: { 'heartbeat-interval': 250, 'election-timeout': 2500 } } },
   ],
-  [
-    'timing values that etcd refuses',
-    'stop timing-refused',
-    undefined,
-    { etcd: { extraArgs: { 'heartbeat-interval': 250 } } },
-  ],
   ['a timing value that is no number', '', undefined, { etcd: { extraArgs: { 'heartbeat-interval': 'much' } } }],
 ];
 

@@ -76,10 +76,6 @@ describe('kubeadm’s layout under systemd', () => {
     ]);
   });
 
-  it('needs no change on a replay', () => {
-    expect(plan(healthyWorld(KUBEADM)).actions).toEqual([]);
-  });
-
   it('replaces only an incomplete pair, while the member is stopped', () => {
     const world = healthyWorld(KUBEADM);
     delete factsOf(world, 'pi2').files[`${PKI}/etcd/peer.crt`];

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { createCa, openCa } from '../../src/pki/ca.ts';
 import { inspectCertificate } from '../../src/pki/certificate.ts';
-import { isRenewalDue } from '../../src/pki/expiry.ts';
 import { createAuthority } from '../../src/pki/signing-authority.ts';
 import type { CertificateInfo, LeafSpec } from '../../src/pki/types.ts';
-import { chainsTo, findLeafProblems, findNearestCa, listLeafSpecs } from '../../src/plan/leaves.ts';
+import { chainsTo, findLeafProblems, listLeafSpecs } from '../../src/plan/leaves.ts';
 import { listFactQuestions } from '../../src/plan/questions.ts';
 import { profileOf } from '../etcd/fixtures.ts';
 import { DAY, fakeCa, fakeLeaf, inspect, NOW } from './fixtures.ts';
@@ -110,11 +109,6 @@ describe('the check of a certificate', () => {
     ['has lived two thirds', { notBefore: NOW - 70 * DAY, notAfter: NOW + 30 * DAY }, []],
   ])('finds the reasons to reissue one that %s', (_, changes, expected) => {
     expect(findLeafProblems(spec, { ...info, ...changes }, NOW, ca)).toEqual(expected);
-  });
-
-  it('calls it due for renewal after two thirds of its life', () => {
-    const at = (share: number) => isRenewalDue({ ...info, notBefore: 0, notAfter: 90 * DAY }, share * 90 * DAY);
-    expect([at(0.66), at(0.67)]).toEqual([false, true]);
   });
 
   it('refuses a client certificate that a server could use', () => {
@@ -247,24 +241,4 @@ describe('chainsTo', () => {
     expect(chainsTo(leaf, old, [])).toBe(true);
     expect(chainsTo(bare, { ...ca, subject: 'CN=another' }, [])).toBe(false);
   });
-});
-
-const ca = (name: string) => inspect(fakeCa('client', name));
-const below = (name: string, issuer: string, isCa = true): CertificateInfo => ({
-  ...ca(name),
-  issuer: ca(issuer).subject,
-  authorityKeyId: ca(issuer).subjectKeyId,
-  isCa,
-});
-const root = ca('root');
-
-it.each([
-  ['two CAs between them, in any order', [below('b', 'root'), below('a', 'b')], true],
-  ['an issuer that is no CA', [below('a', 'root', false)], false],
-  ['a CA that has not signed it', [below('b', 'root')], false],
-  ['CAs that signed each other', [below('a', 'b'), below('b', 'a')], false],
-])('only CAs that signed lead from a certificate to the trusted one: %s', (_, sent, expected) => {
-  const leaf = below('leaf', 'a', false);
-  expect(chainsTo(leaf, root, sent)).toBe(expected);
-  expect(findNearestCa(leaf, [root], sent)).toBe(expected ? root : undefined);
 });

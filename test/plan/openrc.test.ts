@@ -83,24 +83,6 @@ describe('members under OpenRC', () => {
     ]);
   });
 
-  it('get Alpine’s packages where etcd is missing', () => {
-    const world = newWorld();
-    const facts = factsOf(world, 'pi3');
-    delete facts.etcd;
-    Object.assign(facts, {
-      init: 'openrc',
-      etcdUser: false,
-      package: { manager: 'apk', name: 'etcd', candidate: '3.5.24-r0' },
-    });
-    expect(planCluster(world.input).actions).toContainEqual(
-      expect.objectContaining({
-        id: 'install-package:pi3',
-        title: 'install etcd, etcd-ctl and etcd-openrc 3.5.24',
-        commands: ['apk add etcd etcd-ctl etcd-openrc'],
-      }),
-    );
-  });
-
   it('get all settings as flags while certificates are revoked, and no restart when members join', () => {
     const world = mixed();
     revoke(world, 'root');

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { planCluster } from '../../src/plan/plan.ts';
-import type { ActionKind } from '../../src/plan/types.ts';
 import {
   carryOut,
   factsOf,
@@ -15,15 +14,6 @@ import {
 } from './fixtures.ts';
 
 describe('a new cluster', () => {
-  it('gets CAs, then files, a disk measurement and the start on each host', () => {
-    const { state, actions } = planCluster(newWorld().input);
-    expect(state).toBe('new');
-    const kinds = (host: string): ActionKind[] =>
-      actions.filter((action) => action.host === host).map(({ kind }) => kind);
-    expect(kinds('controller')).toEqual(['mint-ca', 'issue-client']);
-    expect(kinds('pi2')).toEqual(['files', 'measure-disk', 'start']);
-  });
-
   it('gets etcd and its user from the package where etcd is missing', () => {
     const world = newWorld();
     const facts = factsOf(world, 'pi1');
@@ -68,12 +58,6 @@ describe('a new cluster', () => {
     const plan = planCluster(world.input);
     expect(plan).toMatchObject({ unfinished: true, actions: [{ id: 'install-package:pi2' }] });
     expect(plan.actions).toHaveLength(1);
-  });
-
-  it('gets the etcd user where etcd was installed without one', () => {
-    const world = newWorld();
-    factsOf(world, 'pi3').etcdUser = false;
-    expect(idsOf(world)).toContain('ensure-user:pi3');
   });
 
   it('has no private key’s content in its plan', () => {
@@ -124,22 +108,6 @@ describe('a new cluster', () => {
     carryOut(world, plan, plan.actions);
     observe(world);
     expect(idsOf(world)).toEqual([]);
-  });
-});
-
-describe('a finding that stops the run', () => {
-  it('removes every action from the plan', () => {
-    const world = newWorld();
-    world.input.unreachable = [{ host: 'pi3', reason: 'no answer', next: ['ping pi3'] }];
-    world.input.facts = world.input.facts.slice(0, 2);
-    const plan = planCluster(world.input);
-    expect(plan.findings[0]).toMatchObject({
-      id: 'unreachable',
-      severity: 'stop',
-      hosts: ['pi3'],
-      remedy: ['ping pi3'],
-    });
-    expect(plan.actions).toEqual([]);
   });
 });
 

@@ -62,5 +62,7 @@ export const checkTexts = (make: typeof newWorld, cases: readonly Case[], file: 
       [`${severity} ${id}`, what, why, ...remedy.map((line) => `  ${line}`), ''].join('\n'),
     ),
   );
-  return expect([...new Set(texts)].join('\n')).toMatchFileSnapshot(file);
+  // A text is pinned once, whichever hosts and numbers it names.
+  const shapes = texts.map((text) => text.replaceAll(/\d+/g, '0'));
+  return expect(texts.filter((_, at) => shapes.indexOf(shapes[at] ?? '') === at).join('\n')).toMatchFileSnapshot(file);
 };

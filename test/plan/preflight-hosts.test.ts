@@ -1,10 +1,10 @@
 /** What stands against a plan on single hosts: another etcd, packages, time services and CAs. */
 import { expect, it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
+import { everyHost } from '../features/plans.ts';
 import { newWorld, on, packageDefault, rootFile, type World } from './fixtures.ts';
 import { type Case, check, checkTexts, DATA, findingsOf } from './preflight-cases.ts';
 
-const everyHost = (change: (facts: HostFacts) => unknown) => (world: World) => world.input.facts.forEach(change);
 const foreign = (changes: Parameters<typeof packageDefault>[0]) =>
   on('pi1', ({ etcdProcesses }) => etcdProcesses.push(packageDefault(changes)));
 const both =

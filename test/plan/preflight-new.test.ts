@@ -1,6 +1,7 @@
 import { it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
 import type { DialFact } from '../../src/plan/input.ts';
+import { everyHost } from '../features/plans.ts';
 import { factsOf, newWorld, on, rootFile, type World } from './fixtures.ts';
 import { type Case, check, checkTexts, DATA, etcd, listens, mounted, setMount } from './preflight-cases.ts';
 
@@ -13,7 +14,7 @@ const dialled =
 const resolves = (host: string, addresses: string[]) =>
   on(host, (facts) => (facts.resolves['etcd.az1.home'] = addresses));
 const skewed = (skewMs: number) => on('pi2', ({ clock }) => (clock.skewMs = skewMs));
-const everyHost = (change: (facts: HostFacts) => unknown) => (world: World) => world.input.facts.forEach(change);
+
 /** etcd comes from a package. */
 const packaged = (candidate: string) => (facts: HostFacts) => {
   facts.package = { manager: 'apt', candidate };

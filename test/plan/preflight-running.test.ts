@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Profile } from '../../src/profile/schema.ts';
+import { stopAll } from '../features/plans.ts';
 import {
   factsOf,
   fakeCa,
@@ -14,10 +15,6 @@ import {
   type World,
 } from './fixtures.ts';
 import { type Case, check, checkTexts, DATA, findingsOf, listens, mounted, profile } from './preflight-cases.ts';
-
-const stopAll = (world: World) => {
-  for (const name of ['pi1', 'pi2', 'pi3']) stopMember(world, name);
-};
 
 const OF_A_RUNNING_CLUSTER: Case[] = [
   ['a healthy cluster', ''],

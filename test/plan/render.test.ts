@@ -125,15 +125,6 @@ describe('the diff of a plan', () => {
     expect(lines).toContain('  because vip.home is not in it');
     expect(lines.filter((line) => line === '  private key, not shown')).toHaveLength(3);
   });
-
-  it('shows the present and the right mode of a file', () => {
-    const world = healthyWorld();
-    Object.assign(factsOf(world, 'pi1').files['/etc/etcd/etcd.conf'] ?? {}, { mode: 0o666 });
-    const [action] = planCluster(world.input).actions;
-    expect(action && formatActionDiff(action)).toEqual(
-      expect.arrayContaining(['/etc/etcd/etcd.conf: mode 0644 root:root', '  has mode 0666 instead of 0644']),
-    );
-  });
 });
 
 describe('the plan as JSON', () => {

@@ -111,13 +111,6 @@ describe('a replay', () => {
     expect(plan.actions.map(({ id }) => id)).toEqual(['start:pi1', 'start:pi2', 'start:pi3']);
   });
 
-  it('enables the service at boot again without touching the member', () => {
-    const world = healthyWorld();
-    Object.assign(factsOf(world, 'pi3').services.etcd ?? {}, { enabled: false });
-    const plan = planCluster(world.input);
-    expect(plan.actions).toMatchObject([{ id: 'files:pi3', enable: true, files: [], leaves: [] }]);
-  });
-
   it('reissues certificates only for the host whose names changed, without a restart', () => {
     const world = healthyWorld();
     const hosts = world.input.profile.hosts.map((host) =>

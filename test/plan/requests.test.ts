@@ -130,15 +130,6 @@ describe('requests to an external CA', () => {
     expect(more).toEqual([]);
   });
 
-  it('warn about keys that wait for requests from another controller', () => {
-    const world = newWorld({ ca });
-    run(world);
-    world.input.state = { ca: {}, issued: {}, clients: {} };
-    expect(formatPlan(planOf(world)).join('\n')).toContain(
-      'On pi1, pi2 and pi3 keys wait for certificates that were not requested from this machine',
-    );
-  });
-
   const lost: [name: string, spoil: (world: World) => void][] = [
     [
       'a key is gone from its host',

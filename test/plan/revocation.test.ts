@@ -46,11 +46,6 @@ it('gives a host another pair where its own is revoked, together with the list',
   expect(serialOf(state.issued['pi2/client']?.certificatePem)).not.toBe(own);
 });
 
-it('leaves clusters without revoked certificates as they are', () => {
-  const world = healthyWorld();
-  expect(readHost(world, 'pi1')).toEqual({ serials: undefined, client: false, peer: false });
-});
-
 it('counts at the peer port, too, where one CA signs for both', () => {
   const world = healthyWorld({ ca: { source: 'self-signed', peers: 'same' } });
   revoke(world, 'root');

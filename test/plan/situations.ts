@@ -6,16 +6,11 @@ import { createRestore } from '../../src/features/snapshots/restore/operation.ts
 import { planUninstall } from '../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/types.ts';
-import { planMembers, planMemberUpdate, planOperation } from '../features/plans.ts';
+import { changed, planMembers, planMemberUpdate, planOperation } from '../features/plans.ts';
 import { RESTORE } from '../features/snapshots/restore/request.ts';
 import { ca, planOf } from './external-ca.ts';
 import { factsOf, healthyWorld, newWorld, stopMember, type World } from './fixtures.ts';
 
-const changed = (change: (world: World) => unknown, make = healthyWorld): World => {
-  const world = make();
-  change(world);
-  return world;
-};
 const packaged = (world: World) => {
   for (const facts of world.input.facts) {
     facts.package = { manager: 'apt', name: 'etcd-server', candidate: '3.5.16-4' };
@@ -35,11 +30,12 @@ const clock: Remediation = {
 };
 
 export const SITUATIONS: Readonly<Record<string, () => Plan>> = {
-  'a new cluster from packages': () => planCluster(changed(packaged, newWorld).input),
+  'a new cluster from packages': () => planCluster(changed(newWorld(), packaged).input),
   'a new cluster whose certificates are signed elsewhere': () => planOf(newWorld({ ca })),
-  'a member in the place of a lost one': () => planMembers(changed(lose), { joins: 'pi3', leavingId: 'pi3' }),
+  'a member in the place of a lost one': () =>
+    planMembers(changed(healthyWorld(), lose), { joins: 'pi3', leavingId: 'pi3' }),
   'a member’s other address': () =>
-    planMemberUpdate(changed(({ input }) => Object.assign(input.profile.etcd, { peerPort: 2390 }))),
+    planMemberUpdate(changed(healthyWorld(), ({ input }) => Object.assign(input.profile.etcd, { peerPort: 2390 }))),
   'a restart': () => planOperation(healthyWorld(), { command: '', allowed: { postpones: true }, plan: RESTART }),
   'a restore': () => planOperation(healthyWorld(), createRestore({ ...RESTORE, isNamed: true })),
   'a fix': () => planOperation(healthyWorld(), createFix('homelab', { remediation: clock })),

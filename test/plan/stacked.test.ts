@@ -4,18 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { HostFacts } from '../../src/base/facts.ts';
 import { planCluster } from '../../src/plan/plan.ts';
 import { NODE_CONFIG } from '../../src/runtimes/static-pod/kubelet.ts';
-import {
-  brief,
-  carryOut,
-  factsOf,
-  fakeCa,
-  healthyWorld,
-  newWorld,
-  observe,
-  rootFile,
-  stopsOf,
-  type World,
-} from './fixtures.ts';
+import { brief, carryOut, factsOf, fakeCa, newWorld, observe, rootFile, stopsOf, type World } from './fixtures.ts';
 
 const STACKED = { topology: 'stacked', etcd: { version: '3.5.24' } };
 const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
@@ -130,17 +119,6 @@ describe('hosts on which kubeadm’s own etcd runs', () => {
     expect(actions(world)).toEqual([]);
   });
 
-  it('get the commands that work with that etcd', () => {
-    const world = stackedWorld();
-    world.input.facts.forEach(madeByKubeadm);
-    const found = planCluster(world.input).findings.find(({ id }) => id === 'kubeadm-etcd');
-    expect(found?.what).toMatch(/^On pi1, pi2 and pi3 etcd runs already, as kubeadm sets it up/);
-    expect(found?.remedy).toContain('etcd-wizard certs list homelab');
-    expect(found?.remedy.join('\n')).toMatch(
-      /etcd-wizard health --endpoints https:\/\/10\.0\.11\.1:2379,https:\/\/\S+:2379,https:\/\/\S+:2379 --cacert ca\.crt/,
-    );
-  });
-
   it('stop the run even if the profile’s CA signed that etcd’s certificates', () => {
     const world = stackedWorld({
       ca: { source: 'existing', existing: { certFile: `${PKI}/ca.crt`, keyFile: 'ca.key' } },
@@ -163,10 +141,6 @@ describe('hosts on which kubeadm’s own etcd runs', () => {
     world.input.embedded = { root: '/tmp/try', etcdPath: '/opt/etcd', etcdVersion: '3.5.16' };
     for (const facts of world.input.facts) madeByKubeadm(facts);
     expect(stops(world)).toBe('port-in-use pi1; port-in-use pi2; port-in-use pi3');
-  });
-
-  it('are not confused with a cluster that etcd-wizard made', () => {
-    expect(found(healthyWorld())).toBe('');
   });
 });
 

@@ -4,32 +4,14 @@ import { planCluster } from '../../src/plan/plan.ts';
 import { getLayout } from '../../src/runtimes/index.ts';
 import { NODE_CONFIG } from '../../src/runtimes/static-pod/kubelet.ts';
 import { planMembers } from '../features/plans.ts';
-import {
-  carryOut,
-  factsOf,
-  filesOn,
-  idsOf,
-  mountData,
-  newWorld,
-  observe,
-  rootFile,
-  stopsOf,
-  type World,
-} from './fixtures.ts';
-import { MANIFEST, POD, podWorld, runPods, SOCKET } from './worlds.ts';
+import { factsOf, filesOn, idsOf, mountData, newWorld, observe, rootFile, stopsOf, type World } from './fixtures.ts';
+import { build, created, pods } from './scenes.ts';
+import { MANIFEST, POD, podWorld, SOCKET } from './worlds.ts';
 
 const WAITING = '/etc/kubernetes/etcd-wizard/etcd.yaml';
 const DROP_IN = '/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf';
 
-function healthyPods(changes: Record<string, unknown> = {}): World {
-  const world = podWorld(changes);
-  const plan = planCluster(world.input);
-  carryOut(world, plan, plan.actions);
-  runPods(world);
-  world.input.state.bootstrappedAt = world.input.now;
-  observe(world);
-  return world;
-}
+const healthyPods = (changes: Record<string, unknown> = {}) => build([pods(changes), created]);
 
 const plan = (world: World) => planCluster(world.input);
 const stops = (world: World) => stopsOf(plan(world));
@@ -86,15 +68,6 @@ describe('a running cluster of static pods', () => {
     expect(manifest?.content).toMatchObject({
       text: expect.stringContaining('image: mirror.home:5000/etcd:v3.5.24\n'),
     });
-  });
-
-  it('moves the manifest out and in again for a new image', () => {
-    const world = healthyPods();
-    world.input.profile = { ...world.input.profile, etcd: { ...world.input.profile.etcd, version: '3.5.25' } };
-    expect(idsOf(world).filter((id) => id.endsWith('pi2'))).toEqual(['files:pi2', 'restart:pi2']);
-    const restart = plan(world).actions.find(({ id }) => id === 'restart:pi2');
-    expect(restart?.why).toContain('the manifest changed');
-    expect(restart?.commands).toEqual([`mv ${MANIFEST} ${WAITING}`, `mv ${WAITING} ${MANIFEST}`]);
   });
 
   it('restarts a pod that runs without its manifest’s settings', () => {

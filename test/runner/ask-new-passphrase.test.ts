@@ -3,20 +3,18 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { RememberedSecrets } from '../../src/ca/remembered-secrets.ts';
 import { preparePhase } from '../../src/features/certs/rotate-ca/run.ts';
 import { buildRequest } from '../../src/features/replay/run.ts';
-import type { CommandIo } from '../../src/frontends/io.ts';
 import { createCa } from '../../src/pki/ca.ts';
 import { decryptKey, encryptKey } from '../../src/pki/private-key.ts';
 import type { Interaction, RunContext } from '../../src/plan/interaction.ts';
 import { openProfile, ProfileStore } from '../../src/profile/store.ts';
 import type { ConvergeRequest } from '../../src/runner/converge.ts';
 import { ClusterState } from '../../src/state/cluster.ts';
-import { controllerPaths } from '../../src/state/paths.ts';
+import { fakeIo } from '../commands/app/fake-io.ts';
 import { leafSpec } from '../pki/certificates.ts';
 import { Home } from '../support/home.ts';
 
 const home = new Home();
-const environment = { HOME: home.path };
-const io = { environment, paths: controllerPaths(environment), secrets: {} } as Partial<CommandIo> as CommandIo;
+const io = fakeIo(home.path);
 
 beforeAll(async () => {
   const hosts = [{ name: 'pi1', address: '127.0.0.1', ssh: { port: 1 } }];

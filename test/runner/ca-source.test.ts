@@ -1,16 +1,14 @@
 /** A CA whose files are on a member, opened outside of a run. */
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
-import type { CommandIo } from '../../src/frontends/io.ts';
 import { openProfile } from '../../src/profile/store.ts';
 import { withCaSource } from '../../src/runner/ca-source.ts';
-import { controllerPaths } from '../../src/state/paths.ts';
+import { fakeIo } from '../commands/app/fake-io.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('serving');
 const { pi1, pi2 } = cluster.hosts;
-const environment = { HOME: cluster.path };
-const io = { environment, paths: controllerPaths(environment), secrets: {} } as Partial<CommandIo> as CommandIo;
+const io = fakeIo(cluster.path);
 
 beforeEach(async () => {
   await cluster.configure('ca: { source: existing, existing: { host: pi2, certFile: /ca/ca.pem } }');

@@ -7,28 +7,17 @@ import { WizardError } from '../../src/base/errors.ts';
 import { forgetKnown } from '../../src/base/secrets/known.ts';
 import { VaultClient } from '../../src/ca/vault/client.ts';
 import type { ConvergeOptions } from '../../src/engine/options.ts';
-import { FEATURE_HOOKS } from '../../src/features/index.ts';
-import type { CommandIo } from '../../src/frontends/io.ts';
 import type { RunContext } from '../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../src/profile/schema.ts';
 import { openProfile } from '../../src/profile/store.ts';
 import { buildConnectOptions } from '../../src/runner/connect-options.ts';
 import { convergeOverSsh, loadSecretFiles } from '../../src/runner/converge.ts';
-import { controllerPaths } from '../../src/state/paths.ts';
-import { CAUTIOUS } from '../commands/app/fake-io.ts';
+import { CAUTIOUS, fakeIo } from '../commands/app/fake-io.ts';
 import { ADDRESSES, FakeCluster, PORTS } from '../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('serving');
-const environment = { HOME: cluster.path };
-const paths = controllerPaths(environment);
-const io = {
-  environment,
-  paths,
-  secrets: {},
-  features: FEATURE_HOOKS,
-  flags: {},
-  who: { user: 'me', pid: process.pid },
-} as unknown as CommandIo;
+const io = fakeIo(cluster.path, {}, { who: { user: 'me', pid: process.pid } });
+const { paths } = io;
 afterEach(forgetKnown);
 
 /** @returns the saved profile after a run whose first step fails */

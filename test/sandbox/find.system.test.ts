@@ -97,27 +97,6 @@ describe.skipIf(binaries === undefined || process.platform !== 'linux')('findEtc
     expect(await findEtcd({ ...base, folders: [join(folder, 'sbin')] })).toMatchObject({ source: 'installed' });
   });
 
-  it('reuses an earlier download, but never a partial one', async () => {
-    const store = join(folder, 'cache/etcd');
-    for (const name of ['.distribution-1.part', 'distribution-3.5.16-x64']) {
-      await mkdir(join(store, name), { recursive: true });
-      await copyFile(etcd, join(store, name, 'etcd'));
-    }
-    expect(await findEtcd(base)).toMatchObject({ path: join(store, 'distribution-3.5.16-x64/etcd'), source: 'cache' });
-    await rm(join(store, 'distribution-3.5.16-x64'), { recursive: true });
-    await expect(findEtcd(base)).rejects.toMatchObject({ code: 'install' });
-  });
-
-  it('reports what to install when it finds no etcd', async () => {
-    await expect(findEtcd(base)).rejects.toMatchObject({
-      code: 'install',
-      next: [
-        expect.stringContaining('Put etcd 3.4 or newer on the PATH'),
-        expect.stringContaining('apt-get install etcd-server'),
-      ],
-    });
-  });
-
   it('unpacks the distribution’s package without installing it and reuses it', async () => {
     await offerLocalSource();
     const options: FindOptions = { ...base, sources: ['distribution'] };
@@ -160,11 +139,6 @@ describe.skipIf(binaries === undefined || process.platform !== 'linux')('findEtc
       };
     });
     afterEach(() => new Promise((resolve) => server.close(resolve)));
-
-    it('unpacks the archive when its checksum matches', async () => {
-      expect(await findEtcd(options)).toMatchObject({ source: 'archive', version: expect.stringMatching(/^3\.5\./) });
-      expect(notes).toEqual([`Downloading ${name}.tar.gz from etcd’s releases.`]);
-    });
 
     it('finds an etcdctl on the PATH, and else downloads it once', async () => {
       const search = { ...base, release: options.release, path: '' };

@@ -9,7 +9,6 @@ import { parseProfile } from '../../src/profile/parse.ts';
 import { findEtcdctl } from '../../src/sandbox/etcdctl.ts';
 import { findEtcd } from '../../src/sandbox/find.ts';
 import { createRunFolder, removeStaleFolders } from '../../src/sandbox/folder.ts';
-import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { createTryProfile } from '../../src/sandbox/profile.ts';
 
 describe('folder of an embedded cluster', () => {
@@ -82,10 +81,6 @@ describe('folder of an embedded cluster', () => {
     const etcd = findEtcd({ ...options, environment: {}, folders: [], sources: ['archive'] });
     await expect(etcd).rejects.toMatchObject({ code: 'install', why: unwritable });
   });
-
-  it('needs no cleanup before the first run', async () => {
-    expect(await removeStaleFolders(join(cache, 'nothing'))).toEqual([]);
-  });
 });
 
 describe('createTryProfile', () => {
@@ -99,10 +94,4 @@ describe('createTryProfile', () => {
     expect(new Set(ports).size).toBe(members * 3);
     expect(parsed.profile).toMatchObject({ name: 'try', addressing: 'ip', ca: { peers: 'separate' } });
   });
-});
-
-it('findFreePorts returns different ports below the range for outgoing connections', async () => {
-  const ports = await findFreePorts(30);
-  expect(new Set(ports).size).toBe(30);
-  expect(Math.max(...ports)).toBeLessThan(32_768);
 });

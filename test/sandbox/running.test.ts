@@ -1,14 +1,13 @@
 /** Which run of `try` somebody means who dials a port of it. */
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { findRunningMembers } from '../../src/sandbox/running.ts';
+import { createFolder } from '../create-folder.ts';
 
-let cache: string;
+const cache = createFolder();
 
 beforeAll(async () => {
-  cache = await mkdtemp(join(tmpdir(), 'etcd-wizard-running-'));
   for (const [run, first] of [
     ['run-a', 21000],
     ['run-b', 22000],
@@ -24,7 +23,6 @@ beforeAll(async () => {
     }
   await mkdir(join(cache, 'try/run-a/client'));
 });
-afterAll(() => rm(cache, { recursive: true, force: true }));
 
 const namesAt = async (...endpoints: string[]) =>
   (await findRunningMembers(cache, endpoints)).map(({ name, folder }) => `${folder.split('/').at(-2)}/${name}`);

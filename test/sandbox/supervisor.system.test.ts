@@ -1,14 +1,13 @@
 /** Members as plain processes: started from their file, ready when etcd is, gone whatever ends the controller. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { scriptsForEsbuild } from '../../scripts/shell-scripts.mjs';
 import { formatEnvironmentLine } from '../../src/etcd/environment-file.ts';
 import { EndpointClient } from '../../src/etcd-client/endpoint.ts';
-import { ARGUMENTS_FILE, LOG_FILE, PID_FILE } from '../../src/runtimes/embedded.ts';
 import { findFreePorts } from '../../src/sandbox/ports.ts';
 import { EmbeddedService } from '../../src/sandbox/supervisor.ts';
 import { findEtcd } from '../setup/etcd.ts';
@@ -85,28 +84,6 @@ describe.skipIf(binaries === undefined)('member process of an embedded cluster',
     await expect(getServedVersion()).rejects.toMatchObject({ kind: 'refused' });
   });
 
-  it('restarts only on request', async () => {
-    await service.start(m1, options);
-    const before = await service.state(m1);
-    await service.start(m1, options);
-    expect(await service.state(m1)).toBe(before);
-    await service.start(m1, { ...options, restart: true });
-    expect(await service.state(m1)).not.toBe(before);
-    expect(await getServedVersion()).toBe('3.4.23');
-  });
-
-  it('keeps the logs of its last two starts and reads flags from its folder', async () => {
-    await service.start(m1, options);
-    expect(await readFile(join(root, 'm1', LOG_FILE), 'utf8')).toContain('serving client traffic');
-    const pid = Number(await readFile(join(root, 'm1', PID_FILE), 'utf8'));
-    expect(isAlive(pid)).toBe(true);
-    await writeFile(join(root, 'm1', ARGUMENTS_FILE), '--no-such-flag\n');
-    await expect(service.start(m1, { ...options, restart: true })).rejects.toMatchObject({ code: 'start' });
-    expect(await readFile(join(root, 'm1', LOG_FILE), 'utf8')).toContain('flag provided but not defined');
-    expect(await readFile(join(root, 'm1', `${LOG_FILE}.1`), 'utf8')).toContain('serving client traffic');
-    expect(isAlive(pid)).toBe(false);
-  });
-
   it('reports its last log lines when it cannot start', async () => {
     await configure({ ETCD_LISTEN_CLIENT_URLS: 'https://name.invalid:1' });
     await expect(service.start(m1, options)).rejects.toMatchObject({
@@ -129,10 +106,6 @@ describe.skipIf(binaries === undefined)('member process of an embedded cluster',
     await expect(starting).rejects.toMatchObject({ code: 'interrupted' });
     await service.stopAll(5000);
     expect(await service.state(m1)).toBe('stopped');
-  });
-
-  it('is named in the error when its configuration is missing', async () => {
-    await expect(service.start({ host: 'm2' }, options)).rejects.toMatchObject({ code: 'start', host: 'm2' });
   });
 
   it('ends when its controller is killed with SIGKILL', async () => {

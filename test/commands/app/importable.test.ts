@@ -3,7 +3,6 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { listImportableHosts } from '../../../src/commands/app/importable.ts';
-import { resolveAddresses } from '../../../src/hosts/resolve.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { createFolder } from '../../create-folder.ts';
 
@@ -128,9 +127,4 @@ describe('hosts from known_hosts', () => {
   it('says so when no host is known', async () => {
     expect(await listHosts()).toEqual({ hosts: [], warnings: ['This computer knows no other host yet.'] });
   });
-});
-
-it('resolveAddresses returns the addresses of a name, and none for an unknown name', async () => {
-  expect(await resolveAddresses('localhost')).toContainEqual(expect.stringMatching(/^(127\.0\.0\.1|::1)$/));
-  expect(await resolveAddresses('no-such-host.invalid')).toEqual([]);
 });

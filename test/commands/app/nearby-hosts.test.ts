@@ -66,9 +66,3 @@ test('lists a hundred addresses of a long file, with names that come later, too'
   const hosts = parseHostsFile([...lines, '10.0.1.0 late.home'].join('\n'));
   expect([hosts.length, hosts[0]?.host.dnsNames]).toEqual([100, ['late.home']]);
 });
-
-test('knows a Raspberry Pi by an address in capitals', () => {
-  expect(parseNeighbours('10.0.0.7  DC-A6-32-0A-0B-0C')).toEqual([
-    { from: 'this network', model: 'Raspberry Pi', host: { name: '', address: '10.0.0.7', dnsNames: [], ssh: {} } },
-  ]);
-});

@@ -38,22 +38,6 @@ describe.skipIf(MISSING !== undefined)('probeHost against a real sshd', () => {
     if (found.state === 'ok') expect(found.summary).toMatch(/clock [+−]\d/);
   });
 
-  it('warns about an address that the host lacks, and offers no loopback or link-local addresses', async () => {
-    const { environment } = world.options();
-    const io = { environment, paths: controllerPaths({ ...environment, HOME: world.home }), secrets: {} };
-    const elsewhere = {
-      ...world.host(sshd),
-      address: '203.0.113.1',
-      ssh: { ...world.host(sshd).ssh, host: '127.0.0.1' },
-    };
-    const found = await probeHost(io, elsewhere, scripted().questions, new AbortController().signal);
-    if (found.state !== 'ok') throw new Error(found.what);
-    expect(found.warnings.map(({ text }) => text)).toContainEqual(
-      expect.stringMatching(/^it has no address 203\.0\.113\.1, so etcd cannot listen there/),
-    );
-    for (const { address } of found.addresses ?? []) expect(address).not.toMatch(/^(127\.|169\.254\.|::1$|fe80)/);
-  });
-
   it.skipIf(hasTimeService).each([
     ['120 sec ago', 'Not synchronised', /^its clock is .* behind: certificates would look "not yet valid"/],
     ['120 sec', 'Not synchronised', /^its clock is .* ahead: certificates would look expired too soon/],

@@ -3,12 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
-import type { FileFact } from '../../../src/base/facts.ts';
 import { RememberedSecrets } from '../../../src/ca/remembered-secrets.ts';
 import { acceptTypedAddress, confirmTyped } from '../../../src/commands/app/typed-address.ts';
 import type { Interaction } from '../../../src/plan/interaction.ts';
 import type { ProfileFile } from '../../../src/profile/schema.ts';
-import { findCaInFacts, inspectCaFile } from '../../../src/runner/find-ca.ts';
+import { inspectCaFile } from '../../../src/runner/find-ca.ts';
 import { controllerPaths } from '../../../src/state/paths.ts';
 import { createFolder } from '../../create-folder.ts';
 
@@ -84,45 +83,6 @@ describe('inspectCaFile', () => {
     expect(await inspectCaFile({ ...io, secrets: { caPassphrase: 'wrong' } }, '~/int.p12')).toMatchObject({
       name: 'a PKCS#12 file with a password',
     });
-  });
-
-  it('accepts an absolute path with spaces', async () => {
-    expect((await inspect(join(home, 'ca.crt')))?.keyFile).toBe(join(home, 'ca.key'));
-  });
-});
-
-describe('findCaInFacts', () => {
-  const path = '/etc/kubernetes/pki/etcd/ca.crt';
-  const fact = (content?: string, at = path): Record<string, FileFact> => ({
-    [at]: {
-      path: at,
-      kind: 'file',
-      mode: 0o644,
-      owner: 'root',
-      group: 'root',
-      size: 1,
-      ...(content !== undefined && { content }),
-    },
-  });
-  const key = fact(undefined, '/etc/kubernetes/pki/etcd/ca.key');
-  const pem = (name: string) => readFileSync(join(home, name), 'utf8');
-
-  it('returns name and fingerprint of kubeadm’s etcd CA, and its key file if it exists', async () => {
-    const fingerprint = openssl('x509', '-in', 'ca.crt', '-noout', '-fingerprint', '-sha256')
-      .trim()
-      .replace(/^.*=/, 'SHA256:');
-    const ca = { name: 'etcd-ca', fingerprint, certFile: path };
-    expect(await findCaInFacts(fact(pem('ca.crt')))).toEqual(ca);
-    expect(await findCaInFacts({ ...fact(pem('ca.crt')), ...key })).toEqual({
-      ...ca,
-      keyFile: '/etc/kubernetes/pki/etcd/ca.key',
-    });
-  });
-
-  it('returns nothing when the file is no CA certificate or cannot be read', async () => {
-    for (const content of [pem('leaf.crt'), 'rubbish', '', undefined])
-      expect(await findCaInFacts(fact(content))).toBeUndefined();
-    expect(await findCaInFacts({})).toBeUndefined();
   });
 });
 

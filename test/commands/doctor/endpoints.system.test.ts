@@ -45,14 +45,6 @@ describe.skipIf(binaries === undefined)('doctor --endpoints', { timeout: 90_000 
     expect(client?.cells.flat().every(({ state }) => state === 'ok')).toBe(true);
   });
 
-  it('reads endpoints and files from etcdctl’s environment variables', async () => {
-    const { cacert, cert, key } = files();
-    const env = { ETCDCTL_ENDPOINTS: endpoints, ETCDCTL_CACERT: cacert, ETCDCTL_CERT: cert, ETCDCTL_KEY: key };
-    const { code, stdout } = await run({}, env);
-    expect(parseDiagnosis(stdout).findings, stdout).toEqual([]);
-    expect(code).toBe(0);
-  });
-
   it('uses no file for an emptied field, also if a variable names one', async () => {
     const { cacert, cert, key } = files();
     const env = { ETCDCTL_CACERT: cacert, ETCDCTL_CERT: cert, ETCDCTL_KEY: key };

@@ -20,49 +20,6 @@ it('the command with SSH names every host that was only dialled, and none for wh
   expect(build('10.0.0.1', '10.0.0.10', '2001:db8::1')).toBeUndefined();
 });
 
-it('a running cluster without a profile can be adopted once its fault is known', () => {
-  const member = {
-    name: 'pi1',
-    host: 'pi1',
-    addresses: [],
-    files: {},
-    settings: [],
-    unknownSettings: [],
-  };
-  const sample = {
-    endpoint: { name: 'pi1', url: 'https://10.0.0.1:2379' },
-    at: 0,
-    reachable: true,
-    tls: 'verified' as const,
-    alarms: [],
-    chain: [],
-  };
-  const finding = {
-    id: 'member-down',
-    title: '',
-    hosts: [],
-    evidence: [],
-    explanation: '',
-    fix: { words: [], commands: [] },
-  };
-  const next = (certainty: 'proved' | 'possible', healthy = true) =>
-    suggestNext(
-      {
-        evidence: { ...EMPTY_EVIDENCE, members: [{ ...member, sample: { ...sample, healthy } }] },
-        diagnosis: {
-          findings: [{ ...finding, certainty }],
-          harmless: [],
-          unknown: { lines: [], gather: [] },
-          gaps: [],
-        },
-      },
-      { ssh: ['pi@10.0.0.1'] },
-    );
-  expect(next('proved')).toEqual(['etcd-wizard adopt pi@10.0.0.1']);
-  expect(next('possible')).toEqual([]);
-  expect(next('proved', false)).toEqual([]);
-});
-
 const dialled = (clientUrl: string, more: Partial<MemberEvidence> = {}): MemberEvidence => ({
   ...{ name: clientUrl, clientUrl, addresses: [], files: {}, settings: [], unknownSettings: [] },
   ...more,
@@ -81,6 +38,8 @@ it.each<[string, Finding['certainty'][], MemberEvidence[], string[]]>([
   ['to adopt under OpenRC', ['proved'], [managedBy('openrc')], ADOPT],
   ['nothing if one member is a pod', ['proved'], [READ, managedBy('pod')], []],
   ['nothing without a finding', [], [READ], []],
+  ['nothing while a cause is only possible', ['possible'], [READ], []],
+  ['nothing while no member is healthy', ['proved'], [{ ...READ, sample: undefined }], []],
 ])('proposes %s', (_, certainties, members, expected) => {
   const diagnosis = { findings: certainties.map((certainty) => ({ certainty })) } as Diagnosis;
   const given = { cacert: 'ca.pem', cert: '', ssh: ['pi@pi1', 'pi@PI2'] };

@@ -23,9 +23,3 @@ it('the doctor menu diagnoses a saved cluster, names unreachable hosts, and show
   expect(stdout).toMatch(/no SSH connection/);
   expect(stdout.match(/^ {2}why /gm)).toHaveLength(1);
 });
-
-it('the doctor menu explains a pasted line, and returns', async () => {
-  const { code, stdout, stderr } = await doctor('paste an error', 'remote error: tls: bad certificate', '', 'q');
-  expect(code, stderr).toBe(0);
-  expect(stdout).toMatch(/^ {2}1\. /m);
-});

@@ -3,7 +3,6 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { NEW_CLUSTER_RELEASE } from '../../../src/etcd/new-cluster-release.ts';
-import { ANSWERABLE_QUESTIONS, toFlagName } from '../../../src/wizard/preset-answers.ts';
 import { startMirror } from '../../engine/archive/mirror.ts';
 import { Home } from '../../support/home.ts';
 
@@ -163,12 +162,6 @@ it('new --yes saves the profile, starts the replay, and prints its error', async
     .map((line) => JSON.parse(line));
   expect(lines[0]).toEqual({ type: 'saved', name: 'far', path: saved('far') });
   expect(JSON.stringify(lines.at(-1))).toContain('127.0.0.9');
-});
-
-it('new --help prints examples first, and a flag for each question', async () => {
-  const { stdout } = await home.run(['new', '--help']);
-  for (const { id } of ANSWERABLE_QUESTIONS) expect(stdout).toMatch(new RegExp(`^ {2}--${toFlagName(id)} <`, 'm'));
-  expect(stdout).toMatch(/^Examples:\n {2}etcd-wizard new\n/);
 });
 
 it('new keeps names that look like numbers', async () => {

@@ -1,8 +1,4 @@
-/** New CAs of a cluster, also after a run that was interrupted between them. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { createOwnSource } from '../../../src/ca/own.ts';
 import { mintAuthorities } from '../../../src/engine/apply/authority.ts';
 import type { ApplyContext } from '../../../src/engine/options.ts';
@@ -10,10 +6,11 @@ import { isEncryptedKey } from '../../../src/pki/private-key.ts';
 import type { Anchor } from '../../../src/pki/types.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
+import { createFolderPerTest, folder } from '../../hosts/shells.ts';
+
+createFolderPerTest();
 
 function startRuns() {
-  const folder = mkdtempSync(join(tmpdir(), 'etcd-wizard-authority-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const profile = profileOf({ ca: { source: 'self-signed', peers: 'separate' } });
   const state = new ClusterState(folder, profile.name);
   const source = createOwnSource({ profile, state, ask: async () => undefined, now: Date.now });

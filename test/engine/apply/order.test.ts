@@ -8,6 +8,7 @@ import { profileOf } from '../../etcd/fixtures.ts';
 import { serveChanging } from '../../health/changing-members.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
 import { settle } from '../outcome.ts';
+import { nameHosts } from '../test-hosts.ts';
 
 interface Given {
   /** Hosts whose step or start fails. */
@@ -22,12 +23,7 @@ interface Given {
 /** @param ids `KIND:HOST`, of a cluster of m1, m2 and m3 that has no quorum */
 async function apply(ids: string[], { fails = [], atOnce, interrupts, journalRefuses }: Given = {}) {
   const { servers } = await serveChanging([{ leader: 0 }, { leader: 0 }, { leader: 0 }]);
-  const hosts = servers.map(({ port }, at) => ({
-    name: `m${at + 1}`,
-    address: '127.0.0.1',
-    clientPort: port,
-    peerPort: 2380 + at,
-  }));
+  const hosts = nameHosts(servers);
   const controller = new AbortController();
   const [started, journal, events]: [string[], unknown[], RunEvent[]] = [[], [], []];
   const mend = async (_: unknown, { host }: { host: string }) => {
@@ -128,12 +124,7 @@ it.each([
   ['together if none was running', 1, false, 'mend m1, mend m2'],
 ])('a plan that saw no quorum restarts %s', async (_, leader, wasRunning, expected) => {
   const { servers } = await serveChanging([{ leader }, { leader }, { leader }]);
-  const hosts = servers.map(({ port }, at) => ({
-    name: `m${at + 1}`,
-    address: '127.0.0.1',
-    clientPort: port,
-    peerPort: 2380 + at,
-  }));
+  const hosts = nameHosts(servers);
   const course: string[] = [];
   const note = async (text: string) => {
     course.push(text);

@@ -6,7 +6,7 @@ import type { Operation } from '../../../src/engine/options.ts';
 import { createMemberChange, createMemberUpdate } from '../../../src/features/members/operation.ts';
 import { planUninstall } from '../../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
-import { planOperation } from '../../features/plans.ts';
+import { changed, everyHost, planOperation } from '../../features/plans.ts';
 import { ca, planOf } from '../../plan/external-ca.ts';
 import {
   externalCa,
@@ -30,11 +30,7 @@ const replay = ({ input }: World, more: Partial<Run> = {}): Run => ({
 });
 const operate = (world: World, operation: Operation, more: Partial<Run> = {}): Run =>
   replay(world, { plan: planOperation(world, operation), ...more, more: { operation } });
-const changed = (world: World, change: (world: World) => unknown): World => {
-  change(world);
-  return world;
-};
-const everyHost = (change: (facts: HostFacts) => unknown) => (world: World) => world.input.facts.forEach(change);
+
 const without = (manager: HostFacts['package']['manager']) => (facts: HostFacts) => {
   delete facts.etcd;
   facts.package = { manager, candidate: '3.5.36-1', name: 'etcd-server' };

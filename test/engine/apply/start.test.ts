@@ -14,6 +14,7 @@ import type { Action } from '../../../src/plan/types.ts';
 import { profileOf } from '../../etcd/fixtures.ts';
 import { type ChangingMember, serveChanging } from '../../health/changing-members.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
+import { nameHosts } from '../test-hosts.ts';
 
 type Start = Parameters<typeof startMember>[1];
 const start = (host: string, version?: string): Start =>
@@ -25,13 +26,8 @@ async function prepare(
   fakes: readonly ChangingMember[],
   { fails = [] as string[], actions = [] as Partial<Action>[] } = {},
 ) {
-  const { members, target } = await serveChanging(fakes);
-  const hosts = members.map(({ name, clientUrl }, index) => ({
-    name,
-    address: '127.0.0.1',
-    clientPort: Number(new URL(clientUrl).port),
-    peerPort: 2380 + index,
-  }));
+  const { members, servers, target } = await serveChanging(fakes);
+  const hosts = nameHosts(servers);
   const started: string[] = [];
   const context: Partial<ApplyContext> = {
     profile: profileOf({ hosts }),

@@ -15,6 +15,7 @@ import { profileOf } from '../../etcd/fixtures.ts';
 import { TestCluster } from '../../health/cluster.ts';
 import { findEtcd } from '../../setup/etcd.ts';
 import { fakeTransport } from '../../support/fake-transport.ts';
+import { listHosts } from '../test-hosts.ts';
 
 const binary = (await findEtcd('3.5'))?.etcd;
 const { signal } = new AbortController();
@@ -23,12 +24,7 @@ describe.skipIf(binary === undefined)('three members and a learner', () => {
   let cluster: TestCluster;
   const flags: string[] = [];
   const context = (more: Partial<ApplyContext> = {}) => {
-    const hosts = cluster.members.map(({ name, address, clientPort, peerPort }) => ({
-      name,
-      address,
-      clientPort,
-      peerPort,
-    }));
+    const hosts = listHosts(cluster);
     return {
       profile: profileOf({ hosts }),
       profileArg: 'homelab',

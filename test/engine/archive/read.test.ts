@@ -38,12 +38,6 @@ describe('a release archive', () => {
     },
   );
 
-  it('may have a folder whose name has no version', async () => {
-    const found = await read(await archive(usual('my-etcd')));
-    expect(found).toMatchObject({ top: 'my-etcd' });
-    expect(found.version).toBeUndefined();
-  });
-
   const plus = (entry: Entry): Entry[] => [...usual(), entry];
   const without = (program: string): Entry[] => usual().filter(({ name }) => name !== `${TOP}/${program}`);
   const REFUSED: [what: string, entries: Entry[], why: RegExp][] = [

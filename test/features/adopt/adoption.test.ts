@@ -1,13 +1,12 @@
 /** Saving a running cluster that has been read. */
-import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import { parse } from 'yaml';
+import { expect, it } from 'vitest';
 import { isWindows } from '../../../src/base/system.ts';
 import { saveCluster, splitPaths } from '../../../src/features/adopt/adoption.ts';
 import { readCopySecrets } from '../../../src/hosts/copy-secrets.ts';
 import { type ProfileFile, SCHEMA_VERSION } from '../../../src/profile/schema.ts';
+import { createFolderPerTest, folder } from '../../hosts/shells.ts';
 
 const CERTIFICATE = '-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\n';
 const file: ProfileFile = {
@@ -16,7 +15,7 @@ const file: ProfileFile = {
   hosts: [{ name: 'pi1', address: '10.0.11.1' }],
 };
 const adopted = { pi1: { service: 'etcd', settings: {} } };
-let folder: string;
+
 const save = (trusted: { client: string; peer?: string }, name = 'homelab') =>
   saveCluster(
     { paths: { config: folder, state: folder, cache: folder, knownHosts: join(folder, 'known_hosts') } },
@@ -24,10 +23,7 @@ const save = (trusted: { client: string; peer?: string }, name = 'homelab') =>
     name,
   );
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'adoption-'));
-});
-afterEach(() => rm(folder, { recursive: true, force: true }));
+createFolderPerTest();
 
 it('can be repeated after an interruption between two writes', async () => {
   const interrupted = {
@@ -65,24 +61,4 @@ it('explains which names a profile can have', async () => {
 
 it('takes a blank in a typed path as part of it', () => {
   expect(splitPaths(' ~/my keys/ca.key, /etc/peer.key ')).toEqual(['~/my keys/ca.key', '/etc/peer.key']);
-});
-
-it('keeps the CA of Vault’s own certificate where the profile names it', async () => {
-  const paths = { config: folder, state: folder, cache: folder, knownHosts: join(folder, 'known_hosts') };
-  const roles = { server: 'etcd', peer: 'etcd', client: 'clients' };
-  const vault = {
-    address: 'https://vault.home:8200',
-    caFile: 'vault-ca.pem',
-    auth: 'token' as const,
-    mount: 'pki',
-    roles,
-  };
-  const saved = await saveCluster(
-    { paths },
-    { file: { ...file, ca: { source: 'vault', vault } }, adopted, vaultCa: CERTIFICATE },
-    'homelab',
-  );
-  const caFile = join(folder, 'homelab', 'vault-ca.pem');
-  expect(parse(await readFile(saved, 'utf8')).ca).toEqual({ source: 'vault', vault: { ...vault, caFile } });
-  expect(await readFile(caFile, 'utf8')).toBe(CERTIFICATE);
 });

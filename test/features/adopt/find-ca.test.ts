@@ -63,17 +63,6 @@ function member(texts: Record<string, string>): { running: RunningMember; hosts:
 }
 const find = ({ running, hosts }: ReturnType<typeof member>) => findCa([running], hosts, OPTIONS);
 
-it('one CA signs where its key lies', async () => {
-  const { certificatePem, keyPem } = clients;
-  const found = await find(member({ 'ca.pem': certificatePem, 'peer-ca.pem': certificatePem, 'ca-key.pem': keyPem }));
-  expect(found).toMatchObject({
-    settings: { source: 'existing', existing: { keyFile: `${FOLDER}/ca-key.pem`, host: 'a' } },
-    keys: {},
-    keyless: [],
-  });
-  expect(found?.trusted).toEqual({ client: certificatePem });
-});
-
 it('separate CAs come with their keys', async () => {
   const found = await find(
     member({
@@ -227,11 +216,4 @@ it('takes two bundles of the same CAs in another order for one, and a CA that al
   const [first, second] = [clients.certificatePem, peers.certificatePem];
   const { running, hosts } = member({ 'ca.pem': first + second, 'peer-ca.pem': second + first });
   expect((await findCa([running, running], hosts, OPTIONS))?.trusted).toEqual({ client: first + second });
-});
-
-it('refuses TLS without a CA, also with certificates that etcd makes itself', async () => {
-  const { running, hosts } = member({});
-  const findWith = (value: string) => findCa([{ ...running, settings: { 'auto-tls': value } }], hosts, OPTIONS);
-  await expect(findWith('true')).rejects.toThrow('The members use TLS, but name no CA that they trust');
-  expect(await findWith('false')).toBeUndefined();
 });

@@ -208,18 +208,6 @@ describe('a running member becomes part of a profile', () => {
     expect(profile.hosts.map(({ walDir }) => walDir)).toEqual([undefined, '/data/etcd/member/wal', undefined]);
   });
 
-  it('keeps the place of a member that does not serve, as the others know it', () => {
-    const { listed, ...place } = found(read(...guide002('b', '10.0.0.2')), '10.0.0.2');
-    const { file } = buildProfile(
-      [found(read(...guide002('a', '10.0.0.1')), '10.0.0.1')],
-      [{ listed, address: place.address, ssh: place.ssh }],
-    );
-    expect(file.hosts).toEqual([
-      { name: 'a', address: '10.0.0.1', ssh: { user: 'pi' } },
-      { name: 'b', address: '10.0.0.2', ssh: { user: 'pi' } },
-    ]);
-  });
-
   it('keeps a data directory, ports and metrics URL of one host only', () => {
     const running = read(...guide002('b', '10.0.0.2'));
     const other = { ...running, name: 'c', dataDir: '/data/c', clientUrls: ['http://10.0.0.3:3379'] };

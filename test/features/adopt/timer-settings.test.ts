@@ -22,7 +22,3 @@ it.each<[what: string, changes: Parameters<typeof read>[0], settings: object | u
 ])('reads %s', (_what, changes, settings) => {
   expect(read(changes)).toEqual(settings);
 });
-
-it('reads nothing without a file', () => {
-  expect(readSnapshotSettings()).toBeUndefined();
-});

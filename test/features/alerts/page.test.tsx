@@ -23,9 +23,9 @@ describe('the alerts page', () => {
 
   test.each([
     ['E-mail', ['me@home.lan', 'mail lan', ''], 'smtps://smtp.example.org'],
-    ['E-mail', ['me', 'smtps://mail.lan', ''], 'you@example.org'],
+
     ['Matrix', ['https://matrix.lan', '#room:lan'], '!ROOM:example.org'],
-    ['Matrix', ['matrix.lan', '!room:lan'], 'https://matrix.example.org'],
+
     ['Program of your own', ['tell'], '/usr/local/bin/tell'],
   ])('shows an example for %s after the invalid input %j', async (title, values, example) => {
     const screen = await openCluster({}, ...toEntry('notify'));

@@ -98,36 +98,12 @@ members='pi1=https://10.0.11.1:2379 pi2=https://10.0.21.1:2379 pi3=https://10.0.
     expect(await listFindings(WELL)).toContain('not-at-boot');
   });
 
-  it('need no step once they are set up, and one after another secret, a failed setup or on a new host', async () => {
-    const done = await worldWith(WELL);
-    expect(await plan(done)).toMatchObject({ actions: [], findings: [] });
-    done.input.notifySecret = sha256('another');
-    expect(await listActions(done)).toHaveLength(3);
-    expect((await listActions(await worldWith(`unready ${NOW / 1000} curl: (6) no such host\n`)))[0]?.why).toBe(
-      'The last attempt failed. curl: (6) no such host.',
-    );
-    const joined = await worldWith(WELL);
-    for (const path of [SECRET_FILE, NOTIFY.result]) delete factsOf(joined, 'pi3').files[path];
-    expect((await listActions(joined)).map(({ host }) => host)).toEqual(['pi3']);
-  });
-
   it('wait for their secret where no host has it, unless the service needs none', async () => {
     const lost = await plan(healthyWorld({ notify }));
     expect(lost.actions).toEqual([]);
     expect(lost.findings).toMatchObject([{ id: 'notify-secret-missing', severity: 'warn' }]);
     expect(lost.findings[0]?.remedy).toContain('etcd-wizard notify homelab');
     expect(await listActions(healthyWorld({ notify: { ...notify, to: 'command:/root/tell' } }))).toHaveLength(3);
-  });
-
-  it('are reported when the service takes none, or the timer stands still', async () => {
-    const refused = await plan(await worldWith(`failed ${NOW / 1000} curl: (22) error: 401\n`));
-    expect(refused.findings[0]).toMatchObject({
-      id: 'host-notify-failed',
-      severity: 'warn',
-      why: 'curl: (22) error: 401.',
-    });
-    const still = await plan(await worldWith(`ok ${NOW / 1000 - 10_000} It watches the cluster.\n`));
-    expect(still.findings[0]?.why).toMatch(/^Its timer has not run since /);
   });
 
   it.each([

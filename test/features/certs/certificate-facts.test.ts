@@ -1,18 +1,18 @@
 /** The calendar file that the app writes. */
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { listCertificates, saveReminder } from '../../../src/features/certs/certificate-facts.ts';
 import type { CommandIo } from '../../../src/frontends/io.ts';
 import { createCa } from '../../../src/pki/ca.ts';
 import { SCHEMA_VERSION } from '../../../src/profile/schema.ts';
 import { ProfileStore } from '../../../src/profile/store.ts';
 import { ClusterState } from '../../../src/state/cluster.ts';
+import { createFolder } from '../../create-folder.ts';
 
-it('is refused while certificates are unknown, which may expire first', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'reminder-'));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+const folder = createFolder();
+
+it('a reminder is refused while certificates are unknown, which may expire first', async () => {
   const io = { paths: { config: folder, state: folder, cache: folder } } as CommandIo;
   const hosts = [{ name: 'pi1', address: '10.0.11.1' }];
   await new ProfileStore(folder).save({ schemaVersion: SCHEMA_VERSION, name: 'homelab', hosts });

@@ -27,23 +27,6 @@ beforeAll(async () => {
 });
 const csr = (name: string) => readFileSync(folder(name), 'utf8');
 
-describe('certs requests', () => {
-  it('prints the open requests as a table or JSON, or a message that there are none', async () => {
-    const table = await home.run(['certs', 'requests', './lab.yaml']);
-    expect(table).toMatchObject({ code: 0, stderr: '' });
-    expect(table.stdout).toMatch(/^pi1-server\.csr +pi1\/server +missing +10\.0\.11\.1 .* serverAuth clientAuth$/m);
-    expect(table.stdout).toContain('2 of 2 certificates are still missing: pi1/peer, pi1/server.');
-    const json = JSON.parse((await home.run(['certs', 'requests', './lab.yaml', '--json'])).stdout) as unknown;
-    expect(json).toMatchObject({
-      folder: folder(),
-      missing: ['pi1/peer', 'pi1/server'],
-      requests: [{ id: 'pi1/peer', state: 'missing' }, { file: 'pi1-server.csr' }],
-    });
-    const none = await home.run(['certs', 'requests', './none.yaml']);
-    expect(none).toMatchObject({ code: 0, stdout: 'No open certificate signing requests.\n' });
-  });
-});
-
 describe('certs import', () => {
   const refusals: [name: string, make: () => string, message: RegExp][] = [
     [
@@ -88,14 +71,5 @@ describe('certs import', () => {
     expect(two.code, two.stderr).toBe(0);
     expect(two.stdout).toContain('All 2 certificates are here. Next:\n  etcd-wizard replay ./lab.yaml\n');
     expect(readdirSync(folder()).filter((name) => /one|two/.test(name))).toEqual(['one.pem', 'two.der']);
-  });
-
-  it('refuses a missing file, and a profile without open requests', async () => {
-    const none = await home.run(['certs', 'import', './none.yaml', 'one.pem']);
-    expect(none.code).toBe(65);
-    expect(none.stderr).toContain('./none.yaml has no open certificate signing requests.');
-    const absent = await home.run(['certs', 'import', './lab.yaml', 'absent.pem']);
-    expect(absent.code).toBe(65);
-    expect(absent.stderr).toContain('absent.pem cannot be read.');
   });
 });

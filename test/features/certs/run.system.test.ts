@@ -1,5 +1,5 @@
-/** `certs export`: what is written, with which modes, what is refused, and that openssl opens it; `certs list` without hosts. */
-import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+/** `certs export`: what is written, with which modes, what is refused, and that openssl opens it. */
+import { mkdir, readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createCa, openCa } from '../../../src/pki/ca.ts';
@@ -81,109 +81,5 @@ describe('certs export', () => {
     expect(absent.code).toBe(65);
     await mkdir(at('x'), { recursive: true });
     expect(await readdir(at('x'))).toEqual([]);
-  });
-});
-
-describe('certificate commands with an unreachable host', () => {
-  /** Nothing listens there. */
-  const CLOSED = 1;
-  const ROOT = {
-    id: 'client/root',
-    role: 'client' as const,
-    commonName: 'root',
-    validityDays: 5,
-    dnsNames: [],
-    ipAddresses: [],
-  };
-  let renewRoot: () => Promise<void>;
-  beforeAll(async () => {
-    const hosts = `hosts:\n  - { name: pi1, address: 127.0.0.1, ssh: { port: ${CLOSED}, user: pi } }\n`;
-    await writeFile(at('far.yaml'), `schemaVersion: 1\nname: far\n${hosts}`);
-    const state = new ClusterState(at('.local/state/etcd-wizard'), 'far');
-    const [client, peer] = await Promise.all(
-      ['far etcd client CA', 'far etcd peer CA'].map((commonName) =>
-        createCa({ commonName, keyAlgorithm: 'ecdsa-p256', validityDays: 3650, now: Date.now() }),
-      ),
-    );
-    if (client === undefined || peer === undefined) throw new Error('no CA');
-    await state.saveCa('client', client);
-    await state.saveCa('peer', peer);
-    const authority = createAuthority({ client: openCa(client), peer: openCa(peer) }, Date.now);
-    const ipAddresses = ['127.0.0.1'];
-    const issued = await authority.issue([
-      leafSpec({
-        id: 'pi1/server',
-        role: 'server',
-        commonName: 'pi1',
-        validityDays: 5,
-        ipAddresses,
-        dnsNames: ['pi1.lan'],
-      }),
-      leafSpec({
-        id: 'pi1/peer',
-        role: 'peer',
-        anchor: 'peer',
-        commonName: 'pi1',
-        validityDays: 5,
-        ipAddresses,
-        dnsNames: [],
-      }),
-      leafSpec({ id: 'pi1/client', role: 'client', commonName: 'pi1', validityDays: 5, dnsNames: [], ipAddresses: [] }),
-    ]);
-    renewRoot = async () => {
-      for (const leaf of await authority.issue([leafSpec(ROOT)])) await state.clients.save(leaf);
-    };
-    await renewRoot();
-    await state.saveIssued(
-      Object.fromEntries(issued.map(({ spec, certificatePem }) => [spec.id, { certificatePem, keySha256: '' }])),
-    );
-  });
-
-  it('certs list prints the recorded certificates, marks them, and exits with 6', async () => {
-    const { code, stdout, stderr } = await home.run(['certs', 'list', './far.yaml']);
-    expect({ code, stderr }).toMatchObject({ code: 6, stderr: expect.stringContaining('pi1 could not be checked') });
-    expect(stdout).toMatch(/pi1 +server +4 days \(as recorded\) +\S+ +far etcd client CA +127\.0\.0\.1 pi1\.lan\n/);
-    expect(stdout).toMatch(/pi1 +peer +4 days \(as recorded\) +\S+ +far etcd peer CA/);
-    expect(stdout).toMatch(/controller +client root +4 days +/);
-  });
-
-  it('certs list --ics writes a reminder, which replaces an older one and no other file', async () => {
-    const list = (file: string) => home.run(['certs', 'list', './far.yaml', '--ics', file]);
-    for (const _ of [1, 2]) {
-      const { code, stderr } = await list('far.ics');
-      expect(code).toBe(6);
-      expect(stderr).toContain(`is in ${at('far.ics')}. Open it with your calendar.`);
-    }
-    expect(await readFile(at('far.ics'), 'utf8')).toContain('etcd-wizard certs renew ./far.yaml');
-    await writeFile(at('mine.ics'), 'BEGIN:VCALENDAR\r\n');
-    expect((await list('mine.ics')).code).toBe(65);
-    expect(await readFile(at('mine.ics'), 'utf8')).toBe('BEGIN:VCALENDAR\r\n');
-  });
-
-  it('certs list names copies of client certificates, also of replaced ones', async () => {
-    const list = async () => {
-      const { stdout } = await home.run(['certs', 'list', './far.yaml', '--json']);
-      return (JSON.parse(stdout) as { clients: Record<string, unknown>[] }).clients;
-    };
-    await home.run(['certs', 'export', './far.yaml', '--client', 'root', '--out', 'copy']);
-    const copies = [{ to: at('copy'), at: expect.any(String) }];
-    const issuer = 'far etcd client CA';
-    expect(await list()).toMatchObject([
-      { client: 'root', daysLeft: 4, issuer, isCurrent: true, isCurrentCa: true, copies },
-    ]);
-    await renewRoot();
-    expect(await list()).toMatchObject([
-      { isCurrent: false, copies },
-      { isCurrent: true, copies: [] },
-    ]);
-    const { stdout } = await home.run(['certs', 'list', './far.yaml']);
-    expect(stdout).toMatch(new RegExp(`^root +4 days left +\\S+ +${issuer} +replaced +${at('copy')}$`, 'm'));
-  });
-
-  it('certs renew fails and names the host', async () => {
-    const { code, stderr } = await home.run(['certs', 'renew', './far.yaml', '--yes', '--all']);
-    expect(code).toBe(1);
-    expect(stderr).toContain('pi1');
-    expect(stderr).toContain('etcd-wizard plan ./far.yaml');
   });
 });

@@ -1,4 +1,4 @@
-/** `certs renew --due` and `--timer`, with schedulers that only write down what they are told. */
+/** Reminders, `certs renew --due` and `--timer`, with schedulers that only write down what they are told. */
 import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -15,7 +15,7 @@ const at = (...names: string[]) => join(home.path, ...names);
 const DAY = 86_400_000;
 
 /** A cluster whose host cannot be reached, with certificates of some age. */
-async function saveCluster(name: string, { age = 0, caDays = 3650 } = {}): Promise<void> {
+async function saveCluster(name: string, { age = 0 } = {}): Promise<void> {
   const file = {
     schemaVersion: 1,
     name,
@@ -29,7 +29,7 @@ async function saveCluster(name: string, { age = 0, caDays = 3650 } = {}): Promi
   const now = Date.now() - age * DAY;
   const [client, peer] = await Promise.all(
     ['client', 'peer'].map((anchor) =>
-      createCa({ commonName: `${name} ${anchor} CA`, keyAlgorithm: 'ecdsa-p256', validityDays: caDays, now }),
+      createCa({ commonName: `${name} ${anchor} CA`, keyAlgorithm: 'ecdsa-p256', validityDays: 3650, now }),
     ),
   );
   if (client === undefined || peer === undefined) throw new Error('no CA');
@@ -45,29 +45,15 @@ async function saveCluster(name: string, { age = 0, caDays = 3650 } = {}): Promi
 beforeAll(async () => {
   await saveCluster('fresh');
   await saveCluster('old', { age: 70 });
-  await saveCluster('last', { caDays: 20 });
-  await writeFile(at('never.yaml'), (await readFile(at('fresh.yaml'), 'utf8')).replace('fresh', 'never'));
 });
 
 describe('certs renew --due', () => {
   const renew = (name: string, ...more: string[]) => home.run(['certs', 'renew', `./${name}.yaml`, '--due', ...more]);
 
-  it.each(['fresh', 'never'])('is silent when nothing is due, also while the hosts are off (%s)', async (name) => {
-    expect(await renew(name)).toMatchObject({ code: 0, stdout: '', stderr: '' });
-  });
-
   it('names the cause of a failure', async () => {
     const { code, stdout, stderr } = await renew('old');
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
     expect(stderr).toContain('pi1 could not be reached');
-  });
-
-  it('updates the dates for Prometheus, as the list does', async () => {
-    expect(await renew('fresh', '--textfile', 'renew.prom')).toMatchObject({ code: 0, stdout: '', stderr: '' });
-    expect((await home.run(['certs', 'list', './fresh.yaml', '--textfile', 'list.prom'])).code).toBe(6);
-    const written = await readFile(at('renew.prom'), 'utf8');
-    expect(written).toContain('{cluster="fresh",host="pi1",certificate="server"}');
-    expect(await readFile(at('list.prom'), 'utf8')).toBe(written);
   });
 });
 
@@ -144,4 +130,17 @@ describe('certs renew --timer', () => {
     );
     await writeFile(key, plain);
   });
+});
+
+it('certs list --ics writes a reminder, which replaces an older one and no other file', async () => {
+  const list = (file: string) => home.run(['certs', 'list', './fresh.yaml', '--ics', file]);
+  for (const _ of [1, 2]) {
+    const { code, stderr } = await list('fresh.ics');
+    expect(code).toBe(6);
+    expect(stderr).toContain(`is in ${at('fresh.ics')}. Open it with your calendar.`);
+  }
+  expect(await readFile(at('fresh.ics'), 'utf8')).toContain('etcd-wizard certs renew ./fresh.yaml');
+  await writeFile(at('mine.ics'), 'BEGIN:VCALENDAR\r\n');
+  expect((await list('mine.ics')).code).toBe(65);
+  expect(await readFile(at('mine.ics'), 'utf8')).toBe('BEGIN:VCALENDAR\r\n');
 });

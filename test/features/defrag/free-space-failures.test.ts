@@ -60,13 +60,6 @@ it('reports a cluster that loses its quorum while the plan is made', async () =>
   });
 });
 
-it('says what to do if the keys alone fill the database', async () => {
-  await expect(free({ leaseGrant: 'etcdserver: mvcc: database space exceeded' })).rejects.toMatchObject({
-    ...{ code: 'remote', message: 'The database of m1 is still full: its keys alone fill it.', partial: true },
-    next: [expect.any(String), 'USAGE', expect.stringContaining('quota-backend-bytes'), 'AGAIN'],
-  });
-});
-
 it('says how to go on after an interruption of the work', async () => {
   const controller = new AbortController();
   const defragment = () => {

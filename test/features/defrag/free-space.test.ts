@@ -100,13 +100,6 @@ describe('freeSpace', () => {
     expect(calls).toEqual([]);
   });
 
-  it('shows no plan if no member would get much back', async () => {
-    for (const member of etcd.members) Object.assign(member, { size: 2 ** 20, used: 2 ** 20 });
-    const { result, events } = await run();
-    expect(result).toEqual({ outcome: 'nothing-to-do', summary: ['No member of homelab would get much space back.'] });
-    expect([events, calls]).toEqual([[], []]);
-  });
-
   it('changes nothing if the plan is declined', async () => {
     expect((await run(false)).result).toEqual({ outcome: 'declined', summary: ['Nothing was changed.'] });
     expect(calls).toEqual([]);

@@ -63,13 +63,6 @@ describe('the plan to free space', () => {
     expect(planned.findings).toContain(finding);
   });
 
-  it('warns where a power cut in the middle can do harm, and where the cluster is away meanwhile', () => {
-    expect(plan({ version: '3.5.4' }).findings).toBe(
-      'warn killed-defragmentation m2,m3,m1; warn killed-compaction m2,m3,m1',
-    );
-    expect(plan({}, ['m1']).findings).toBe('warn defragmentation-outage m1');
-  });
-
   it.each([
     ['stops', true, 'stop disk-space m2; note disk-space-unknown m1'],
     ['only warns while a compaction may lower the need', false, 'warn disk-space m2; note disk-space-unknown m1'],

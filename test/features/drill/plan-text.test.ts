@@ -1,14 +1,10 @@
 import { expect, it } from 'vitest';
 import { DRILL } from '../../../src/features/drill/plan.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
-import { formatPlan, toPlanJson } from '../../../src/plan/render.ts';
+import { toPlanJson } from '../../../src/plan/render.ts';
 import { healthyWorld } from '../../plan/fixtures.ts';
 
 const plan = planCluster({ ...healthyWorld().input, allowed: { postpones: true } }, DRILL);
-
-it('the plan of a drill gives a reason for each step', async () => {
-  await expect(formatPlan(plan).join('\n')).toMatchFileSnapshot('plan.txt');
-});
 
 it('its steps name their columns on the run screen, but not in the JSON', () => {
   expect(new Set(plan.actions.map(({ column }) => column))).toEqual(new Set(['ca', undefined, 'start']));

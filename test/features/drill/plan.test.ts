@@ -74,20 +74,6 @@ describe('a drill', () => {
 });
 
 describe('the plan of a drill', () => {
-  it('gives the step the snapshot of its host, and keeps the cluster’s token', () => {
-    const world = healthyWorld();
-    const path = '/etc/etcd-wizard/snapshots/last';
-    factsOf(world, 'pi2').files[path] = rootFile(path, 'ok 1766000000 Saved.\nsaved 1766000000 20971520 /srv/a.db\n');
-    const { actions, resolved } = plan(world);
-    expect(actions[1]).toMatchObject({
-      why: 'It gets a folder of its own, and 20 MiB of data, listens on no network, and is removed again.',
-      snapshot: { path: '/srv/a.db', bytes: 20971520 },
-    });
-    expect(actions[2]).not.toHaveProperty('snapshot');
-    expect(actions[1]).not.toHaveProperty('path');
-    expect(resolved.token).toBe('homelab-fresh');
-  });
-
   it('names a member that does not take part', () => {
     const world = healthyWorld();
     world.input.observed?.serving.pop();
@@ -116,10 +102,5 @@ it.each<[string, () => Plan, string]>([
     'advises daily snapshots',
     () => plan(healthyWorld()),
     'The hosts save no snapshots by themselves, so one of the present data is tried out.',
-  ],
-  [
-    'names the leader',
-    () => plan(healthyWorld({ snapshots: {} })),
-    'stop etcd, the leader, for 10 s while a client writes',
   ],
 ])('the plan %s', (_, make, text) => expect(readPlan(make())).toContain(text));

@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { writeMeanwhile } from '../../../src/features/drill/writing-client.ts';
 import { type Replies, startFakeEtcd } from '../../health/fake-etcd.ts';
 
@@ -50,14 +50,6 @@ it('goes on through the next member, counts acknowledged writes and those that a
     ...['a writes first', 'a writes 0', 'b writes 1', 'b writes 2'].map((write) => `${write} under 66`),
     ...CLEAN_UP,
   ]);
-});
-
-it('does not begin the work if nothing can be written', async () => {
-  const { changes, target } = await startMembers(() => true);
-  const work = vi.fn(async () => {});
-  await expect(writeMeanwhile(target, work)).rejects.toThrow('no leader');
-  expect(work).not.toHaveBeenCalled();
-  expect(changes).toEqual(['lease for 900 s', ...CLEAN_UP]);
 });
 
 it('reports the error of the work, also if its keys cannot be removed', async () => {

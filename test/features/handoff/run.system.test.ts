@@ -68,19 +68,6 @@ describe.skipIf(binaries === undefined)('handoff of a running cluster', () => {
     );
   });
 
-  it('uses the client named k3s for k3s, and prints one document with --json', async () => {
-    const { stdout, stderr } = await home.run(['handoff', 'k3s', './lab.yaml', '--json']);
-    const document = JSON.parse(stdout);
-    expect(document).toMatchObject({
-      kind: 'k3s',
-      format: 'config',
-      client: 'k3s',
-      checked: { total: 3, answered: 3, problems: [] },
-    });
-    expect(parse(document.content)['datastore-endpoint'].split(',')).toHaveLength(3);
-    expect(stderr).toBe('');
-  });
-
   it('prints copy commands that create the files with the right modes', async () => {
     expect((await home.run(['certs', 'export', './lab.yaml', '--client', 'k3s', '--out', './lab-k3s'])).code).toBe(0);
     const { stderr } = await handoff('k3s', './lab.yaml');

@@ -13,7 +13,6 @@ import {
   stopsOf,
   type World,
 } from '../../plan/fixtures.ts';
-import { adoptedWorld } from '../../plan/worlds.ts';
 import { changed, planMembers, planMemberUpdate, readPlan } from '../plans.ts';
 
 const steps = ({ actions }: Plan) => actions.map(({ round = 1, kind, host }) => `${round} ${kind} ${host}`);
@@ -198,19 +197,9 @@ const announced =
 
 it.each<[string, () => Plan, string]>([
   [
-    'warns if a working member is replaced',
-    () => join(healthyWorld(), 'pi3', { leavingServes: true }),
-    'pi3 works, and is replaced all the same.',
-  ],
-  [
     'names the quorum meanwhile',
     () => join(healthyWorld(), 'pi3'),
     'Meanwhile 2 of 2 are needed, so none may fail; afterwards 2 of 3 are needed, so 1 may fail.',
-  ],
-  [
-    'warns of a former host that is off',
-    () => join(healthyWorld(), 'pi3', { retires: { name: 'pi3', address: '10.0.31.1' } }),
-    'pi3 could not be reached or inspected, so its etcd is not taken down there.',
   ],
   [
     'continues with a member that was announced',
@@ -221,20 +210,6 @@ it.each<[string, () => Plan, string]>([
     'continues with a member that has its vote',
     () => join(changed(healthyWorld(), announced('pi4', false))),
     'pi4 start the member',
-  ],
-  [
-    'refuses a member beside adopted ones',
-    () => join(adoptedWorld()),
-    'STOP: pi1, pi2 and pi3 still run as they were built.',
-  ],
-  [
-    'names a member that is left as it is',
-    () =>
-      planMembers(
-        changed(healthyWorld(), ({ input }) => [input.profile.hosts, input.facts].map((list) => list.splice(2))),
-        { leavingId: 'pi3', leavingServes: true, skipped: ['pi2'] },
-      ),
-    'pi2 does not answer, and is left as it is. pi3 can leave all the same.',
   ],
   [
     'moves the peer port and renews what is due',

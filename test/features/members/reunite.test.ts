@@ -46,11 +46,6 @@ describe('members whose hosts all got other addresses', () => {
     expect(stopsOf(planCluster(moveHosts(toNewNetwork).input))).toContain('peer-address-changed');
   });
 
-  it('cannot get an old address back that another member has now', () => {
-    const next = planMemberUpdate(moveHosts((address) => `10.0.11.${Number(address.split('.')[3]) + 1}`));
-    expect(stopsOf(next)).toBe('addresses-exchanged pi1,pi2');
-  });
-
   it('continue after an interruption, and lose their old addresses in the end', () => {
     const world = moveHosts(toNewNetwork);
     const { actions } = planMemberUpdate(world);

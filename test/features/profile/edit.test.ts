@@ -17,8 +17,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { editProfile } from '../../../src/features/profile/edit.ts';
-import type { CommandIo } from '../../../src/frontends/io.ts';
-import { controllerPaths } from '../../../src/state/paths.ts';
+import { fakeIo } from '../../commands/app/fake-io.ts';
 
 const TEXT = `# mine
 schemaVersion: 1
@@ -60,17 +59,13 @@ async function edit(
   const err: string[] = [];
   const [stdin, stderr] = [new PassThrough(), new PassThrough()];
   stdin.end(answers);
-  const io = {
-    out: () => {},
+  const environment = { TERM: 'dumb', PATH: process.env.PATH ?? '', EDITOR: `'${editor}' '${prepared}'`, ...variables };
+  const io = fakeIo(root, environment, {
     err: (text: string) => void err.push(text),
     stdin,
     stderr,
-    environment: { TERM: 'dumb', PATH: process.env.PATH, EDITOR: `'${editor}' '${prepared}'`, ...variables },
-    flags: { plain: false, json: false, yes: false, color: false, verbose: false },
-    paths: controllerPaths({ HOME: root }),
     interactive: variables.TERM !== '',
-    signal: new AbortController().signal,
-  } as unknown as CommandIo;
+  });
   const code = await editProfile(io, reference);
   return { code, said: err.join('\n'), unused: readdirSync(prepared).length };
 }

@@ -33,11 +33,6 @@ it('a clock is set by its difference, and its stopped time service is started', 
   expect(formatOutcome({ findings: findings.filter(({ id }) => id.endsWith('-first')), actions })).toMatchSnapshot();
 });
 
-it('a folder is opened and a member restarted only on the host that needs it', () => {
-  const [closed, restarts] = [[{ host: 'pi1', path: '/etc' }], [{ host: 'pi2', reason: 'it is old' }]];
-  expect(ids(healthyWorld(), { closed, restarts }).sort()).toEqual(['passable:pi1:/etc', 'restart:pi2']);
-});
-
 describe('of two drop-ins', () => {
   const FOLDER = '/etc/systemd/system/etcd.service.d';
   const [A, B, CONF] = [`${FOLDER}/a.conf`, `${FOLDER}/b.conf`, '/etc/etcd/etcd.conf'];

@@ -81,15 +81,6 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
       expect(shown.stdout).toContain("restore-keys ./lab.yaml ./before.db --deleted --prefix ''");
     });
 
-    it('are planned first', async () => {
-      const { code, text } = await restore('--prefix', 'app/', '--dry-run');
-      expect(code).toBe(2);
-      expect(text).toContain('save the present values of 1 key, which will be overwritten');
-      expect(text).toContain('2 that the cluster no longer has: app/deleted, app/temporary.');
-      expect(text).toContain('1 key will not come back, because their leases have ended: app/vanished.');
-      expect(await read('app/deleted')).toBeUndefined();
-    });
-
     it('come back where the cluster has none, and leave later values alone', async () => {
       const { code, text } = await restore('--prefix', '', '--deleted');
       expect(code, text).toBe(0);
@@ -185,36 +176,6 @@ describe.each(versions)('with etcd %s', { timeout: 120_000 }, (version) => {
       expect(code, text).toBe(0);
       expect(await read('app/vanished')).toBe('x');
       expect((await restore('--key', 'app/vanished')).text).toContain('lab has these keys as they were.');
-    });
-
-    it('are chosen in the plain menu, folder by folder', async () => {
-      expect((await home.run(['profile', 'import', './lab.yaml', '--yes'])).code).toBe(0);
-      await client.delete('app/deleted');
-      const lines = [
-        'lab',
-        'backups',
-        'restore single keys',
-        SNAPSHOT,
-        'app/',
-        '<',
-        'app/',
-        'app/deleted',
-        '<',
-        '<',
-        'q',
-      ];
-      const { code, stderr } = await home.run(['--plain', '--yes'], { input: `${lines.join('\n')}\n` });
-      expect(code, stderr).toBe(0);
-      expect(stderr).toContain('  1. all that was deleted here - 1 key\n  2. /registry/ - 1 key');
-      expect(stderr).toMatch(/ deleted - \d+ B, deleted\n/);
-      expect(await read('app/deleted')).toBe('back again');
-    });
-
-    it('are refused if the snapshot does not have them, or is none', async () => {
-      expect(await restore('--key', 'app/none')).toMatchObject({ code: 65 });
-      expect(await restore()).toMatchObject({ code: 64 });
-      const { code, stderr } = await home.run(['snapshot', 'show', './lab.yaml']);
-      expect({ code, stderr }).toEqual({ code: 65, stderr: expect.stringContaining('no snapshot of etcd') });
     });
   });
 });

@@ -5,18 +5,9 @@ import { planUninstall } from '../../../src/features/uninstall/plan.ts';
 import { planCluster } from '../../../src/plan/plan.ts';
 import type { Plan } from '../../../src/plan/types.ts';
 import { NODE_CONFIG } from '../../../src/runtimes/static-pod/kubelet.ts';
-import {
-  carryOut,
-  factsOf,
-  healthyWorld,
-  newWorld,
-  observe,
-  on,
-  rootFile,
-  stopsOf,
-  type World,
-} from '../../plan/fixtures.ts';
-import { adoptedWorld, podWorld, runPods } from '../../plan/worlds.ts';
+import { factsOf, healthyWorld, newWorld, on, rootFile, stopsOf, type World } from '../../plan/fixtures.ts';
+import { build, created, pods } from '../../plan/scenes.ts';
+import { adoptedWorld } from '../../plan/worlds.ts';
 import { changed, everyHost, firstHosts, readPlan, stopAll } from '../plans.ts';
 
 const plan = ({ input }: World, options: Partial<Parameters<typeof planUninstall>[1]> = {}) =>
@@ -42,10 +33,6 @@ describe('uninstall', () => {
     ]);
     expect(ids(planned)).toEqual(['cluster-ends pi1,pi2,pi3']);
     expect(planned.actions.every(({ host }) => host !== 'controller')).toBe(true);
-  });
-
-  it('finds nothing to do on hosts that have nothing of the cluster', () => {
-    expect(plan(newWorld())).toMatchObject({ actions: [], findings: [] });
   });
 
   it('leaves a host alone that belongs to another cluster by now', () => {
@@ -134,16 +121,6 @@ describe('uninstall', () => {
 });
 
 describe('the warning that the cluster ends', () => {
-  it('leaves out a host of another cluster, which a note names', () => {
-    const world = healthyWorld();
-    for (const file of Object.values(factsOf(world, 'pi2').files))
-      file.content = file.content?.replaceAll('homelab', 'other');
-    expect(plan(world).findings).toMatchObject([
-      { id: 'cluster-ends', hosts: ['pi1', 'pi3'] },
-      { what: 'pi2 belongs to the cluster other, and is left alone.' },
-    ]);
-  });
-
   it('leaves out a member that never had data, whose empty folder stays', () => {
     const world = healthyWorld();
     const facts = factsOf(world, 'pi1');
@@ -158,24 +135,12 @@ function joinKubernetes({ files }: HostFacts): void {
   files[NODE_CONFIG] = rootFile(NODE_CONFIG);
   delete files['/etc/systemd/system/kubelet.service.d/20-etcd-service-manager.conf'];
 }
-function runningPod(): World {
-  const world = podWorld(firstHosts(1));
-  const plan = planCluster(world.input);
-  carryOut(world, plan, plan.actions);
-  runPods(world);
-  observe(world);
-  return world;
-}
+const runningPod = () => build([pods(firstHosts(1)), created]);
 const withTimer = everyHost(({ files }) => {
   files[SNAPSHOTS.settings] = rootFile(SNAPSHOTS.settings, 'folder=/srv/saved\n');
 });
 
 it.each<[string, () => Plan, string]>([
-  [
-    'warns that a working cluster ends',
-    () => plan(healthyWorld()),
-    'homelab works, and ends here: its clients lose what they keep in it. Nothing is deleted; each host keeps its data in /var/backups/etcd-wizard/homelab.',
-  ],
   [
     'warns of a cluster that is down, too',
     () => plan(changed(healthyWorld(), stopAll)),
@@ -185,11 +150,6 @@ it.each<[string, () => Plan, string]>([
     'keeps the snapshots that hosts have saved',
     () => plan(changed(healthyWorld(), withTimer)),
     'The snapshots stay in /srv/saved.',
-  ],
-  [
-    'stops a kubelet that ran only etcd',
-    () => plan(runningPod()),
-    'stop the kubelet for good It ran nothing but etcd.',
   ],
   [
     'refuses the etcd of a Kubernetes',

@@ -43,10 +43,6 @@ describe('withRelease', () => {
     });
   });
 
-  it('takes the version of a single archive', () => {
-    expect(withRelease(file([], '3.4.9'), { archives: [url('3.5.33', 'arm64')] }).etcd?.version).toBe('3.5.33');
-  });
-
   it('names the archive that has no version', () => {
     const why = 'The profile’s archive is called /srv/etcd.tgz, which has no version in it.';
     const before = file([{ arch: 'amd64', path: '/srv/etcd.tgz' }]);

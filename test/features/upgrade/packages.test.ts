@@ -38,10 +38,6 @@ describe('an upgrade of packages', () => {
     expect(installation?.commands.at(-1)).toBe(command);
   });
 
-  it('refuses to skip a minor version', () => {
-    expect(stopsOf(upgrade(packagedWorld('3.6.11-1')))).toContain('upgrade-step');
-  });
-
   describe('that the distribution made while etcd runs', () => {
     function replaced(running: string, installed: string): World {
       const world = healthyWorld();

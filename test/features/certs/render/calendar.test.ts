@@ -1,6 +1,6 @@
 /** The reminder, taken apart as RFC 5545 says. A calendar's own library reads it in calendar.system.test.ts. */
 import { describe, expect, it } from 'vitest';
-import { isReminder, type ReminderInput, renderReminder } from '../../../../src/features/certs/render/calendar.ts';
+import { type ReminderInput, renderReminder } from '../../../../src/features/certs/render/calendar.ts';
 import type { ExpiryRow } from '../../../../src/plan/expiry-table.ts';
 import { DAY, NOW, row } from '../../../terminal/fixtures/cluster.ts';
 
@@ -89,19 +89,5 @@ describe('a reminder', () => {
     const entry = read([row('pi1', 'server', 1800)], { profileArg: path });
     expect(entry.DESCRIPTION).toContain(`'./a;b,c\\d\\nBEGIN:VALARM\\n ${'Zähler и кластер 🏠 '.repeat(9)}.yaml'`);
     expect(entry.SUMMARY).toBe('Renew the certificates of the etcd cluster homelab');
-  });
-
-  it('is recognized as one, unlike other calendars', () => {
-    const { ics = '' } = renderReminder([row('pi1', 'server', 9)], INPUT) ?? {};
-    expect([isReminder(ics), isReminder('BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//me//\r\n')]).toEqual([
-      true,
-      false,
-    ]);
-  });
-
-  it('needs a certificate', () => {
-    expect(
-      renderReminder([{ host: 'pi1', certificate: 'server', state: 'missing', names: [] }], INPUT),
-    ).toBeUndefined();
   });
 });

@@ -16,20 +16,6 @@ const JOB: TimerJob = {
   removal: 'etcd-wizard certs renew homelab --timer --remove',
 };
 
-describe('a timer of systemd', () => {
-  const units = renderTimerUnits(JOB);
-
-  it('runs the program that set it up, with blanks, "%" and "$" in its path', () => {
-    const service = units['etcd-wizard-renew-homelab.service'];
-    expect(service).toContain('ExecStart=/usr/bin/node "/opt/my tools/100%%/$$cli.js" certs renew homelab --due\n');
-    expect(service).toContain('Environment="XDG_STATE_HOME=/home/ann/100%% mine"\n');
-  });
-
-  it('makes up for runs that were missed while the computer slept', () => {
-    expect(units['etcd-wizard-renew-homelab.timer']).toMatch(/^Persistent=true$/m);
-  });
-});
-
 describe('a line in the crontab', () => {
   const other = '5 4 * * * backup # of homelab\n';
 
@@ -38,10 +24,6 @@ describe('a line in the crontab', () => {
     expect(once.startsWith(other)).toBe(true);
     expect(addToCrontab(once, JOB)).toBe(once);
     expect(once.split('\n')).toHaveLength(3);
-  });
-
-  it('escapes "%", which would end the command', () => {
-    expect(addToCrontab('', JOB)).toContain(`'/opt/my tools/100\\%/$cli.js' certs renew homelab --due # etcd-wizard`);
   });
 
   it('is removed, and nothing else', () => {

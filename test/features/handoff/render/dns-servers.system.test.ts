@@ -1,12 +1,12 @@
 /** Records read and answered by the servers they are for. RouterOS cannot be had: what is printed for it was never read by one. */
 import { Resolver } from 'node:dns/promises';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { renderDns } from '../../../../src/features/handoff/render/dns.ts';
 import type { HandoffInput } from '../../../../src/profile/handoffs.ts';
 import { findFreePorts } from '../../../../src/sandbox/ports.ts';
+import { createFolder } from '../../../create-folder.ts';
 import { must, run, start, waitFor } from '../../../setup/process.ts';
 import { findServer } from '../../../setup/servers.ts';
 import { profileWith } from './profile.ts';
@@ -16,8 +16,7 @@ const records = (format: HandoffInput<'dns'>['format']) =>
 const [unbound, bind] = [await findServer('unbound'), await findServer('bind')];
 const hasDnsmasq = (await run('dnsmasq', ['--version']).catch(() => ({ code: 1 }))).code === 0;
 
-const folder = await mkdtemp(join(tmpdir(), 'etcd-wizard-dns-'));
-afterAll(() => rm(folder, { recursive: true, force: true }));
+const folder = createFolder();
 const write = async (name: string, ...lines: string[]): Promise<string> => {
   await writeFile(join(folder, name), `${lines.join('\n')}\n`);
   return join(folder, name);

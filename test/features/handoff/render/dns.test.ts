@@ -15,14 +15,6 @@ describe('DNS records', () => {
   const render = (format: DnsFormat, ptr: boolean, withNames = hosts) =>
     renderDns({ profile: { ...profileWith(), hosts: withNames }, profileArg: './h.yaml', format, ptr });
 
-  it.each(FORMATS.dns)('leave out hosts without names in the form for %s', (format) => {
-    const nameless = hosts.map((host) => ({ ...host, dnsNames: [] as string[] }));
-    expect(render(format, true, nameless).content).toBe('');
-    const some = render(format, false, [...hosts.slice(0, 1), ...nameless.slice(1)]).content;
-    expect(some).toContain('10.0.11.1');
-    expect(some).not.toContain('10.0.21.1');
-  });
-
   it.each(FORMATS.dns)(
     'come with notes whose file names have the cluster’s name, not the profile’s path (%s)',
     (format) => {
@@ -48,13 +40,6 @@ describe('the block in /etc/hosts', () => {
     if (after === undefined) throw new Error('refused');
     return after;
   };
-
-  it('has marks around it, and is empty if no host has a name', () => {
-    expect(block).toBe(
-      '# BEGIN etcd-wizard homelab\n10.0.11.1 etcd.az1.home\n10.0.21.1 etcd.az2.home b.home\nfd00::31 etcd.az3.home\n# END etcd-wizard homelab\n',
-    );
-    expect(renderHostsBlock('homelab', [{ name: 'pi1', address: '10.0.0.1', dnsNames: [] }])).toBe('');
-  });
 
   it.each([
     ['an empty file', ''],

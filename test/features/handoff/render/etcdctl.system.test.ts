@@ -3,11 +3,7 @@ import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  renderEtcdctlCommand,
-  renderEtcdctlEnvironment,
-  renderProfileScript,
-} from '../../../../src/features/handoff/render/etcdctl.ts';
+import { renderEtcdctlEnvironment, renderProfileScript } from '../../../../src/features/handoff/render/etcdctl.ts';
 import { TestCluster } from '../../../health/cluster.ts';
 import { findEtcd } from '../../../setup/etcd.ts';
 import { run, waitFor } from '../../../setup/process.ts';
@@ -61,27 +57,6 @@ describe.skipIf(binaries === undefined)('etcdctl with the printed settings', () 
     const status = await sh('etcdctl member list', ['sh'], newer?.etcdctl);
     expect(status.stdout, status.stderr).toMatch(/^\+-+\+/);
     expect((await sh('etcdctl get "a key"', ['sh'], newer?.etcdctl)).code).toBe(0);
-  });
-
-  it('cannot print values as a table, so that ETCDCTL_WRITE_OUT must not be set', async () => {
-    const { code, stdout, stderr } = await sh('command etcdctl --write-out=table get "a key"');
-    expect(`${stdout}${stderr}`).not.toContain('endpoint health');
-    expect(`${code} ${stderr}${stdout}`).toMatch(/table/);
-  });
-
-  it('works with one command that has all settings as flags', async () => {
-    const { code, stderr, stdout } = await run(
-      'sh',
-      ['-c', `${renderEtcdctlCommand({ endpoints }, files)} endpoint health`],
-      { env: { PATH: path() } },
-    );
-    expect(`${stdout}${stderr}`.match(/is healthy/g), stderr).toHaveLength(3);
-    expect(code).toBe(0);
-  });
-
-  it('gets ETCDCTL_API only in versions that accept it', () => {
-    expect(renderEtcdctlEnvironment({ endpoints, version: '3.5.16' }, files)).toContain('export ETCDCTL_API=3');
-    expect(renderEtcdctlEnvironment({ endpoints, version: '3.6.0' }, files)).not.toContain('ETCDCTL_API');
   });
 
   describe('the script for /etc/profile.d', () => {

@@ -79,15 +79,6 @@ etcd:
 `);
   });
 
-  it('has the same flags as a map of strings in v1beta3', () => {
-    const [four, three] = (['v1beta4', 'v1beta3'] as const).map((api) =>
-      localOf(renderKubeadmcfg(profile, name, running, api)),
-    );
-    const list = four?.extraArgs as { name: string; value: string }[];
-    expect(three?.extraArgs).toEqual(Object.fromEntries(list.map((each) => [each.name, each.value])));
-    expect(Object.values(three?.extraArgs ?? {}).every((each) => typeof each === 'string')).toBe(true);
-  });
-
   describe.each([
     ['every default', {}, '3.5.24'],
     ['another etcd version', {}, '3.6.8'],

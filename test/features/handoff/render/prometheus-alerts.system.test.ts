@@ -1,20 +1,19 @@
 /** The alert rules, checked and tried by Prometheus' own tool. */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { renderTextfile } from '../../../../src/features/certs/render/textfile.ts';
 import { renderPrometheus } from '../../../../src/features/handoff/render/prometheus.ts';
 import type { HandoffInput } from '../../../../src/profile/handoffs.ts';
+import { createFolder } from '../../../create-folder.ts';
 import { run } from '../../../setup/process.ts';
 import { findServer } from '../../../setup/servers.ts';
 import { row } from '../../../terminal/fixtures/cluster.ts';
 import { profileWith } from './profile.ts';
 
 const prometheus = await findServer('prometheus');
-const folder = await mkdtemp(join(tmpdir(), 'etcd-wizard-alerts-'));
-afterAll(() => rm(folder, { recursive: true, force: true }));
+const folder = createFolder();
 
 describe.skipIf(prometheus === undefined)('the alert rules', () => {
   const { program, env } = prometheus ?? { program: () => '', env: {} };

@@ -5,19 +5,17 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { forgetKnown, hideKnown } from '../../../../src/base/secrets/known.ts';
 import { COPIES } from '../../../../src/etcd/host-timers.ts';
 import { type CopyAccessOptions, withCopyAccess } from '../../../../src/features/snapshots/copies/access.ts';
-import type { CommandIo } from '../../../../src/frontends/io.ts';
 import { createLoginKeyPair, formatAuthorizedKey } from '../../../../src/hosts/login-key.ts';
 import LOGIN_KEY_SCRIPT from '../../../../src/hosts/scripts/login-key.sh';
 import type { RunContext } from '../../../../src/plan/interaction.ts';
 import { openProfile } from '../../../../src/profile/store.ts';
-import { controllerPaths } from '../../../../src/state/paths.ts';
+import { fakeIo } from '../../../commands/app/fake-io.ts';
 import { ADDRESSES, FakeCluster } from '../../../support/fake-cluster.ts';
 
 const cluster = new FakeCluster('serving');
 const { pi1, pi2, pi3: other } = cluster.hosts;
 const { copies } = cluster.state;
-const environment = { HOME: cluster.path };
-const io = { environment, paths: controllerPaths(environment), secrets: {} } as Partial<CommandIo> as CommandIo;
+const io = fakeIo(cluster.path);
 const isHidden = (secret = '') => hideKnown(secret.trim(), '*') === '*';
 afterEach(forgetKnown);
 

@@ -1,12 +1,12 @@
 /** A member's data on its way into a file here. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { EndpointClient } from '../../../../src/etcd-client/endpoint.ts';
 import { copySnapshot, publishCopy } from '../../../../src/features/snapshots/file/copy.ts';
 import type { TlsCredentials } from '../../../../src/pki/types.ts';
 import { makeAuthority } from '../../../health/cluster.ts';
+import { createFolderPerTest, folder } from '../../../hosts/shells.ts';
 import { MemoryEtcd } from '../../../support/memory-etcd.ts';
 
 let server: { cert: string; key: string };
@@ -19,18 +19,16 @@ beforeAll(async () => {
   credentials = { caPem: authority.caPem, certPem: client.certificatePem, keyPem: client.keyPem };
 });
 
-let folder: string;
+createFolderPerTest();
 let etcd: MemoryEtcd;
 let client: EndpointClient;
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'copy-'));
   etcd = new MemoryEtcd();
   client = new EndpointClient(`https://127.0.0.1:${await etcd.start('pi1', server)}`, credentials);
 });
 afterEach(async () => {
   client.close();
   await etcd.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 const copy = (more: Partial<Parameters<typeof copySnapshot>[1]> = {}) =>

@@ -1,21 +1,19 @@
 /** What is no snapshot is refused before anything is read from it. */
 import { createHash } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { inspectSnapshotFile, readSnapshotFile } from '../../../../src/features/snapshots/file/read.ts';
+import { createFolder } from '../../../create-folder.ts';
 import { MemoryEtcd } from '../../../support/memory-etcd.ts';
 
-let folder: string;
+const folder = createFolder();
 const whole = new MemoryEtcd().formatSnapshot();
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'snapshot-'));
   writeFileSync(join(folder, 'whole.db'), whole);
   writeFileSync(join(folder, 'cut-off.db'), whole.subarray(0, -40));
   writeFileSync(join(folder, 'empty.db'), '');
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 it.each([
   ['.', 'It is a folder.'],

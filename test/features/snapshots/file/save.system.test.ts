@@ -15,6 +15,7 @@ import { saveSnapshot } from '../../../../src/features/snapshots/file/save.ts';
 import { waitForQuorum } from '../../../../src/health/wait.ts';
 import { createLocalTransport } from '../../../../src/hosts/local.ts';
 import type { RunEvent } from '../../../../src/plan/events.ts';
+import { listHosts } from '../../../engine/test-hosts.ts';
 import { profileOf } from '../../../etcd/fixtures.ts';
 import { TestCluster } from '../../../health/cluster.ts';
 import { type EtcdVersion, findEtcd } from '../../../setup/etcd.ts';
@@ -35,12 +36,7 @@ describe.each(versions.filter((version) => binaries.get(version) !== ''))('snaps
     emit = (event: RunEvent) => void events.push(event),
     target = folder,
   ) => {
-    const hosts = cluster.members.map(({ name, address, clientPort, peerPort }) => ({
-      name,
-      address,
-      clientPort,
-      peerPort,
-    }));
+    const hosts = listHosts(cluster);
     return saveSnapshot({
       profile: profileOf({ hosts }),
       profileName: 'homelab',

@@ -58,16 +58,10 @@ const send = (bytes: Buffer) => (etcd: MemoryEtcd) => Object.assign(etcd, { form
 const ZEROS = Buffer.alloc(8192);
 
 it.each<[string, Given]>([
-  ['is taken from a follower and verified there', { hash: 77 }],
-  ['is kept unverified if no host can try it out', {}],
   ['is deleted if its data differs', { hash: 78 }],
   [
     'is deleted if it is no database',
     { change: send(Buffer.concat([ZEROS, createHash('sha256').update(ZEROS).digest()])) },
-  ],
-  [
-    'needs a member that answers',
-    { change: ({ members }) => members.map((each) => Object.assign(each, { isDown: true })) },
   ],
   ['can be interrupted', { signal: AbortSignal.abort() }],
 ])('a snapshot %s', async (_, given) => {

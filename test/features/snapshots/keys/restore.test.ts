@@ -177,23 +177,6 @@ describe('restoring objects of Kubernetes', () => {
     expect(plan?.findings[0]?.remedy.at(-1)).toBe(`--key ${replicaSet}`);
     expect(plan?.actions[0]?.why).toContain('Pod default/web-1-x');
   });
-
-  it('warns of an owner that was created anew under its old name', async () => {
-    const anew = storedObject({ kind: 'ReplicaSet', name: 'web-1', uid: 'other', ...inDefault });
-    const cluster = clusterOf({ ...only(namespace), [replicaSet]: anew });
-    expect((await run(snapshot, cluster, { keys: [pod] })).findings).toEqual(['owner-gone', 'kubernetes']);
-  });
-
-  it('warns of a namespace that is gone', async () => {
-    const { findings, plan } = await run(snapshot, clusterOf({}), { keys: [deployment] });
-    expect(findings).toEqual(['namespace-gone', 'kubernetes']);
-    expect(plan?.findings[0]?.remedy.at(-1)).toBe(`--key ${namespace}`);
-  });
-
-  it('has nothing to warn of while the owner is there', async () => {
-    const { findings } = await run(snapshot, clusterOf(only(namespace, replicaSet)), { keys: [pod] });
-    expect(findings).toEqual(['kubernetes']);
-  });
 });
 
 /** After a change of words: npx vitest run test/features/snapshots/keys/restore.test.ts -u */

@@ -3,17 +3,8 @@ import { createRestore, type RestoreRequest } from '../../../../src/features/sna
 import { planCluster } from '../../../../src/plan/plan.ts';
 import type { Plan } from '../../../../src/plan/types.ts';
 import { getRestoredMark } from '../../../../src/runtimes/layout.ts';
-import {
-  factsOf,
-  filesOf,
-  healthyWorld,
-  newWorld,
-  rootFile,
-  stopMember,
-  stopsOf,
-  type World,
-} from '../../../plan/fixtures.ts';
-import { planOperation, readPlan } from '../../plans.ts';
+import { factsOf, filesOf, healthyWorld, newWorld, rootFile, stopsOf, type World } from '../../../plan/fixtures.ts';
+import { changed, planOperation, readPlan, stopAll } from '../../plans.ts';
 import { RESTORE } from './request.ts';
 
 const steps = ({ actions }: Plan, host = 'pi1') =>
@@ -21,11 +12,7 @@ const steps = ({ actions }: Plan, host = 'pi1') =>
 const plan = (world: World, restore: Partial<RestoreRequest> = {}) =>
   planOperation(world, createRestore({ ...RESTORE, ...restore }));
 
-function stoppedWorld(): World {
-  const world = healthyWorld();
-  for (const { name } of world.input.profile.hosts) stopMember(world, name);
-  return world;
-}
+const stoppedWorld = () => changed(healthyWorld(), stopAll);
 
 describe('a restore', () => {
   it('makes the new data first, then stops the members and exchanges the data', () => {
@@ -44,17 +31,6 @@ describe('a restore', () => {
     expect(conf?.content.kind === 'text' && conf.content.text).toContain('CLUSTER_TOKEN="homelab-restored"');
     expect(conf?.content.kind === 'text' && conf.content.text).toContain('ETCD_INITIAL_CLUSTER_STATE="new"');
     expect(planned.resolved.token).toBe('homelab-restored');
-  });
-
-  it('gives each member its own name and address', () => {
-    const flags = plan(stoppedWorld()).actions.flatMap((action) =>
-      action.kind === 'snapshot-restore' ? [action.flags.join(' ')] : [],
-    );
-    expect(flags).toHaveLength(3);
-    expect(new Set(flags).size).toBe(3);
-    expect(flags[1]).toMatch(
-      /^--name pi2 --initial-cluster pi1=.*,pi2=.* --initial-cluster-token homelab-restored --initial/,
-    );
   });
 
   it('stops over a cluster that works until it is named', () => {

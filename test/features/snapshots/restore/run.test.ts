@@ -4,20 +4,17 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { buildRequest, type RestoreOptions } from '../../../../src/features/snapshots/restore/run.ts';
-import type { CommandIo } from '../../../../src/frontends/io.ts';
 import { formatPlan } from '../../../../src/plan/render.ts';
 import { openProfile } from '../../../../src/profile/store.ts';
 import { ClusterState } from '../../../../src/state/cluster.ts';
-import { controllerPaths } from '../../../../src/state/paths.ts';
+import { fakeIo } from '../../../commands/app/fake-io.ts';
 import { healthyWorld, newWorld } from '../../../plan/fixtures.ts';
 import { Home } from '../../../support/home.ts';
 import { MemoryEtcd } from '../../../support/memory-etcd.ts';
 import { planOperation } from '../../plans.ts';
 
 const home = new Home();
-const environment = { HOME: home.path };
-const { signal } = new AbortController();
-const io = { environment, paths: controllerPaths(environment), signal } as Partial<CommandIo> as CommandIo;
+const io = fakeIo(home.path);
 const NAME = 'homelab-20261220T143000Z-r9-0123456789ab.db';
 
 async function request(more: string, options: RestoreOptions = {}) {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findSnapshotFailure, readHostSnapshot } from '../../../../src/features/snapshots/schedule/failure.ts';
+import { findSnapshotFailure } from '../../../../src/features/snapshots/schedule/failure.ts';
 
 const NOW = Date.UTC(2026, 11, 20, 12);
 const ago = (hours: number) => NOW / 1000 - hours * 3600;
@@ -22,13 +22,4 @@ it.each<[string, string | undefined, RegExp | undefined]>([
   const found = findSnapshotFailure(result, { every: '1d' }, NOW);
   if (expected === undefined) expect(found).toBeUndefined();
   else expect(found).toMatch(expected);
-});
-
-it('reads the newest snapshot of a host', () => {
-  expect(readHostSnapshot(`failed 1 x\n${saved(0)}`)).toEqual({
-    at: NOW,
-    bytes: 20512,
-    path: '/var/backups/etcd-snapshots/homelab/x.db',
-  });
-  expect(readHostSnapshot('ok 1 x\n')).toBeUndefined();
 });

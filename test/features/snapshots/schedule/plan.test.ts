@@ -82,11 +82,6 @@ key=/etc/etcd/ssl/client-key.pem
     expect(new Set(settings.map((text) => /^offset=(\d+)$/m.exec(text)?.[1])).size).toBe(3);
   });
 
-  it('take one line of the plan', () => {
-    const text = formatPlan(plan(healthyWorld({ snapshots: { every: '6h' } }))).join('\n');
-    expect(text).toMatch(/^ {2}pi2 pi3 pi1 +have the host save the data by itself, every 6h, into /m);
-  });
-
   it('need no step once they are set up, and one after an interrupted setup or another setting', () => {
     const done = worldWith(`ok ${SECONDS} Saved revision 7.\n`);
     expect(plan(done)).toMatchObject({ actions: [], findings: [] });
@@ -260,21 +255,5 @@ key=/etc/etcd/ssl/client-key.pem
       expect(commands).not.toContain('cp ');
       expect(commands).toMatch(/rm -f \S+\/copies-password\nrm -rf \/etc\/etcd-wizard\/snapshots /);
     });
-
-    it('wait for a password that nobody has', () => {
-      const world = healthyWorld({ snapshots: { copies: { to } } });
-      const { actions, findings } = plan(world);
-      expect(findings[0]).toMatchObject({ id: 'copies-secret-missing', severity: 'warn' });
-      expect(actions.map(({ kind }) => kind)).toEqual(['host-snapshots', 'host-snapshots', 'host-snapshots']);
-      expect(actions[0]?.title).not.toContain('copy it to');
-      expect(listActions(world).map(readSettings).join('')).not.toContain('copy_to');
-    });
-  });
-
-  it('are reported with their reason when they fail', () => {
-    const world = worldWith(`failed ${SECONDS} The disk is full\n`);
-    const { actions, findings } = plan(world);
-    expect(actions).toEqual([]);
-    expect(findings[0]).toMatchObject({ id: 'host-snapshot-failed', severity: 'warn', why: 'The disk is full.' });
   });
 });

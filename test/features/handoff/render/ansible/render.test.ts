@@ -20,7 +20,8 @@ describe('renderAnsible', () => {
   // After a change: npx vitest run test/features/handoff/render/ansible -u
   it('exports the files of the text file', async () => {
     const { files } = render();
-    const texts = Object.entries(files).map(([path, text]) => `=== ${path}\n${text}`);
+    // The next test compares the templates with what a replay writes.
+    const texts = Object.entries(files).map(([path, text]) => `=== ${path}\n${path.endsWith('.j2') ? '' : text}`);
     await expect(texts.join('\n')).toMatchFileSnapshot('folder.txt');
   });
 

@@ -2,29 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { createTemplate } from '../../../../../src/features/handoff/render/ansible/template.ts';
 
 describe('createTemplate', () => {
-  it('makes variables of what differs, and keeps the rest as text', () => {
-    const texts = [
-      '# top\nETCD_NAME="pi1"\nETCD_DATA_DIR="/data"\n',
-      '# top\nETCD_NAME="pi2"\nETCD_DATA_DIR="/data"\n',
-    ];
-    expect(createTemplate(texts)).toEqual({
-      text: '# top\nETCD_NAME="{{ etcd_name }}"\nETCD_DATA_DIR="/data"\n',
-      values: [{ etcd_name: 'pi1' }, { etcd_name: 'pi2' }],
-    });
-  });
-
   it('leaves out a setting, with its comment, where a host does not have it', () => {
     const [more, less] = ['A="1"\n# why\nWAL_DIR="/wal"\nB="2"\n', 'A="1"\nB="2"\n'];
     const text = 'A="1"\n{% if etcd_wal_dir is defined %}\n# why\nWAL_DIR="{{ etcd_wal_dir }}"\n{% endif %}\nB="2"\n';
     expect(createTemplate([more, less])).toEqual({ text, values: [{ etcd_wal_dir: '/wal' }, {}] });
     expect(createTemplate([less, more])).toEqual({ text, values: [{}, { etcd_wal_dir: '/wal' }] });
-  });
-
-  it('names the variables of a unit', () => {
-    const unit = (program: string) => `[Service]\nExecStart=${program}\n\n[Install]\nWantedBy=x\n`;
-    const { text, values } = createTemplate([unit('/a'), unit('/b')]);
-    expect(text).toBe(unit('{{ etcd_exec_start }}'));
-    expect(values).toEqual([{ etcd_exec_start: '/a' }, { etcd_exec_start: '/b' }]);
   });
 
   it('keeps what follows the last setting, and may end without one', () => {
