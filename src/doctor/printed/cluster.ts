@@ -100,7 +100,9 @@ const BETWEEN_MEMBERS = /(?<=, (?:true|false|https?:\S{1,200}:\d{1,5})) ?(?=[0-9
 
 export function readCluster({ command, rows: given }: PrintedOutput): PrintedFacts {
   const rows = given.flatMap((row) => row.split(BETWEEN_MEMBERS)).map((row) => row.trim());
-  const memberList = rows.flatMap((row) => [readMember(row), readTalosMember(row), readJsonMembers(row)].flat());
+  const members = rows.flatMap((row) => [readMember(row), readTalosMember(row), readJsonMembers(row)].flat());
+  // Of a member that is listed repeatedly, the last row is the current one.
+  const memberList = [...new Map(members.map((member) => [member.id, member])).values()];
   const asked = /^curl .*?(?<url>https?:\/\/[^\s"']+)\/health/.exec(command)?.groups?.url;
   const answer = rows.map((row) => /^\{"health": ?"?(true|false)/.exec(row)?.[1]).find((each) => each !== undefined);
   const health = [

@@ -126,3 +126,21 @@ describe('a line', () => {
 it('proposes commands for a file in /etc/etcd that the error names', () => {
   expect(answer('open /etc/etcd/server.pem: permission denied').commands).toContain('namei -l /etc/etcd/server.pem');
 });
+
+describe('a member list with an unstarted member, followed by a timeout', () => {
+  const STARTED = [
+    '8e9e05c52164694d, started, pi1, https://10.0.0.1:2380, https://10.0.0.1:2379',
+    '91bc3c398fb3c146, started, pi2, https://10.0.0.2:2380, https://10.0.0.2:2379',
+  ];
+  const UNSTARTED = 'fd422379fda50e48, unstarted, , https://10.0.0.3:2380, ';
+
+  it.each<[title: string, isLost: boolean, rows: string[]]>([
+    ['two of three started', false, [...STARTED, UNSTARTED]],
+    ['the unstarted member listed twice', false, [UNSTARTED, ...STARTED, UNSTARTED.trim()]],
+    ['one of two started', true, [...STARTED.slice(1), UNSTARTED]],
+    ['one of two started, listed last', true, [UNSTARTED, ...STARTED.slice(1)]],
+  ])('with %s means a lost quorum: %s', (_, isLost, rows) => {
+    const { findings } = explainText([...rows, 'Error: context deadline exceeded'].join('\n')).diagnosis;
+    expect(findings.some(({ id, certainty }) => id === 'member-not-started' && certainty === 'likely')).toBe(isLost);
+  });
+});

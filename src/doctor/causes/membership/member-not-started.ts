@@ -10,14 +10,16 @@ import { listFacts } from '../../printed/later.ts';
 import { getMemberList } from '../../queries.ts';
 import { type Cause, type Check, ifQuorumLost, type Observation } from '../types.ts';
 
-const ROW = /^(?:\| )?[0-9a-f]{8,16}(?:(?:,| \|) (?<state>started|unstarted)\b|: name=(?<name>\S*) peerURLs=)/;
+const ROW = /^(?:\| )?(?<id>[0-9a-f]{8,16})(?:(?:,| \|) (?<state>started|unstarted)\b|: name=(?<name>\S*) peerURLs=)/;
 
 /** A member list in the text has too few started members for a majority, and something timed out. */
 function hasLostQuorum(lines: readonly LogLine[]): boolean {
-  const rows = lines.map(({ raw }) => ROW.exec(raw)).filter((row) => row !== null);
-  const started = rows.filter(({ groups = {} }) => groups.state === 'started' || (groups.name ?? '') !== '').length;
+  const rows = lines.flatMap(({ raw }) => ROW.exec(raw)?.groups ?? []);
+  // A row that may have been wrapped is there twice: alone, and joined with the next line.
+  const countMembers = (some: typeof rows): number => new Set(some.map(({ id }) => id)).size;
+  const started = rows.filter(({ state, name = '' }) => state === 'started' || name !== '');
   const isStuck = lines.some(({ raw }) => /deadline exceeded|timed out|no leader|unhealthy/.test(raw));
-  return isStuck && started <= rows.length / 2;
+  return isStuck && countMembers(started) <= countMembers(rows) / 2;
 }
 
 /** A voting member counts from the moment it is added. It has no name before its first start (membership.Member, IsStarted). */
