@@ -1,4 +1,3 @@
-
 import { t } from '../../base/language.ts';
 import { type CauseId, CERTIFICATE_CAUSE_IDS } from '../causes/ids.ts';
 
