@@ -14,7 +14,7 @@ const ROW = /^(?:\| )?(?<id>[0-9a-f]{8,16})(?:(?:,| \|) (?<state>started|unstart
 
 /** A member list in the text has too few started members for a majority, and something timed out. */
 function hasLostQuorum(lines: readonly LogLine[]): boolean {
-  const rows = lines.flatMap(({ raw }) => ROW.exec(raw)?.groups ?? []);
+  const rows = lines.map(({ raw }) => ROW.exec(raw)?.groups).filter((row) => row !== undefined);
   // A row that may have been wrapped is there twice: alone, and joined with the next line.
   const countMembers = (some: typeof rows): number => new Set(some.map(({ id }) => id)).size;
   const started = rows.filter(({ state, name = '' }) => state === 'started' || name !== '');
