@@ -1,6 +1,7 @@
 /** Queries over the evidence, shared by the rules: settings, URLs, files, and their text forms. */
 
 import { t } from '../base/language.ts';
+import { memoizeWeakly } from '../base/memoize.ts';
 import { unique } from '../base/unique.ts';
 import type { EffectiveSetting } from '../etcd/effective-settings.ts';
 import { findListed } from '../etcd/members.ts';
@@ -12,16 +13,7 @@ import type { DialEvidence, Evidence, FileEvidence, LogLine, MemberEvidence } fr
 export const CLIENT = '';
 
 /** Several causes use the same query, so its result is kept for each evidence. */
-export function memoize<T>(find: (evidence: Evidence) => T): (evidence: Evidence) => T {
-  const found = new WeakMap<Evidence, T>();
-  return (evidence) => {
-    const before = found.get(evidence);
-    if (before !== undefined) return before;
-    const value = find(evidence);
-    found.set(evidence, value);
-    return value;
-  };
-}
+export const memoize = <T>(find: (evidence: Evidence) => T): ((evidence: Evidence) => T) => memoizeWeakly(find);
 
 export const findMember = ({ members }: Evidence, name: string): MemberEvidence | undefined =>
   members.find((member) => member.name === name);
