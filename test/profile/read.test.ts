@@ -277,14 +277,14 @@ describe('file that is not a profile', () => {
   });
 });
 
-describe('the time to read a profile', () => {
+describe('the work to read a profile', () => {
   const repeat = (count: number, line: (index: number) => string) =>
     Array.from({ length: count }, (_, i) => line(i)).join('');
   it.each<[of: string, make: (count: number) => string]>([
     ['unknown fields', (count) => repeat(count, (index) => `field${index}: 1\n`)],
     ['flags', (count) => `etcd:\n  extraArgs:\n${repeat(count, (index) => `    flag-${index}: a\n`)}`],
     ['a repeated field', (count) => `${repeat(count, (index) => `field${index}: 1\n`)}field0: 2\n`],
-  ])('grows no faster than the number of %s', (_of, make) => {
+  ])('grows no faster than the number of %s', async (_of, make) => {
     const read = (count: number) => {
       try {
         checkProfile(GOOD + make(count), 'lab.yaml');
@@ -292,12 +292,12 @@ describe('the time to read a profile', () => {
         expect(error).toBeInstanceOf(WizardError);
       }
     };
-    expect(measureGrowth(read, 500)).toBeLessThan(8);
+    expect(await measureGrowth(read, 500)).toBeLessThan(8);
   });
 
-  it('does not depend on what follows too many values', () => {
+  it('does not depend on what follows too many values', async () => {
     const read = (count: number) => errorOf(GOOD + repeat(count, (index) => `field${index}: 1\n`));
     expect(read(15_000).message).toContain('cannot be read');
-    expect(measureGrowth(read, 15_000)).toBeLessThan(4);
+    expect(await measureGrowth(read, 15_000)).toBeLessThan(4);
   });
 });
